@@ -12,7 +12,8 @@ public final class ChangesLostException extends RaftException {
   /** Creates the exception for a reader that has the events up to {@code after}, when the latest is {@code last}. */
   public ChangesLostException(long after, long last) {
     super("the changes after number " + after + (after > last ? " are unknown, perhaps because a backup was restored"
-      : " are no longer kept") + ", and the latest is " + last + ": read the state again, and continue from there");
+      : " are no longer kept or were lost in a restore") + ", and the latest is " + last
+      + ": read the state again, and continue from there");
     this.last = last;
   }
 

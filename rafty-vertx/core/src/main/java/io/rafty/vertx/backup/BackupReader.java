@@ -8,8 +8,10 @@ import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.snapshots.SnapshotScan;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,16 +65,24 @@ public record BackupReader(Path file, LongConsumer progress) {
 
   /**
    * Writes the backup into the empty, open storage of a new cluster's first member. The hard state is written last: a
-   * server that is started before then finds a snapshot without a log, and refuses to start instead of bootstrapping
-   * another cluster.
+   * server that is started before then finds a snapshot without its log, and refuses to start instead of bootstrapping
+   * another cluster, or serving without the entries.
    *
    * @param meta the result of {@link #inNewCluster}
+   * @param entries what follows the backup in the log
    */
-  public void restore(SnapshotMeta meta, Log log, SnapshotStore store) throws IOException {
+  public void restore(SnapshotMeta meta, List<LogEntry> entries, Log log, SnapshotStore store) throws IOException {
     SnapshotStore.Writer writer = store.create(meta).await();
     read(block -> writer.write(block).await());
     writer.commit().await();
-    log.append(hardState(meta), List.of()).await();
+    writeLog(meta, entries, log).await();
+  }
+
+  /** The last step of {@link #restore}. */
+  public static Future<Void> writeLog(SnapshotMeta meta, List<LogEntry> entries, Log log) {
+    return log.compact(meta.lastIncludedIndex(), meta.lastIncludedTerm())
+      .compose(compacted -> log.append(HardState.EMPTY, entries))
+      .compose(appended -> log.append(hardState(meta), List.of()));
   }
 
   /** Describes the state of a backup at the same entry, but in another cluster that has a single member. */
@@ -82,7 +92,7 @@ public record BackupReader(Path file, LongConsumer progress) {
   }
 
   /** The hard state with which the single member of {@link #inNewCluster} starts. */
-  public static HardState hardState(SnapshotMeta meta) {
+  private static HardState hardState(SnapshotMeta meta) {
     Configuration cluster = meta.configuration();
     return new HardState(cluster.members().get(0).serverId(), cluster.clusterId(), meta.lastIncludedTerm(),
       ServerId.NONE);

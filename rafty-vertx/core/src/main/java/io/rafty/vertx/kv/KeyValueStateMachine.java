@@ -3,6 +3,7 @@ package io.rafty.vertx.kv;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.builtin.NumberSource;
 import io.rafty.vertx.kv.KvResult.Status;
 import io.rafty.vertx.kv.Values.Versioned;
 import io.rafty.vertx.transaction.MeasuredStateMachine;
@@ -12,11 +13,12 @@ import java.util.Optional;
 
 /**
  * A key-value store in memory. The version of a key is the index of the log entry that wrote it last, so versions only
- * grow, and are the same on every server. A command that cannot be read changes nothing, and its result is {@link
- * Status#BAD_COMMAND}: a committed command must never stop a server.
+ * grow, and are the same on every server. After a restore or a recovery, an offset is added to new versions, so that
+ * none is repeated. A command that cannot be read changes nothing, and its result is {@link Status#BAD_COMMAND}: a
+ * committed command must never stop a server.
  */
-@SuppressWarnings("exports") // only a node uses the second interface
-public final class KeyValueStateMachine implements StateMachine, MeasuredStateMachine {
+@SuppressWarnings("exports") // only a node uses the other interfaces
+public final class KeyValueStateMachine implements StateMachine, MeasuredStateMachine, NumberSource {
 
   private Values values = new Values();
   private boolean restoring;
@@ -60,6 +62,16 @@ public final class KeyValueStateMachine implements StateMachine, MeasuredStateMa
   @Override
   public Future<Buffer> apply(long index, Buffer command) {
     return Future.succeededFuture(KvResult.CODEC.encode(apply(index, decode(command))));
+  }
+
+  /**
+   * Not part of the API.
+   *
+   * @hidden
+   */
+  @Override
+  public void raiseNumbers(long index, long floor, long idFloor) {
+    values.versionOffset(NumberSource.raised(index + values.versionOffset(), floor) - index);
   }
 
   /** Answers a {@link KvCommand.Operation#GET}. The result of anything else is {@link Status#BAD_COMMAND}. */
@@ -112,7 +124,7 @@ public final class KeyValueStateMachine implements StateMachine, MeasuredStateMa
     return switch (command.operation()) {
       case GET -> now.map(found -> new KvResult(Status.OK, version, found.value()))
         .orElseGet(() -> KvResult.of(Status.NOT_FOUND, KvCommand.ABSENT));
-      case PUT -> put(index, command, now.isPresent());
+      case PUT -> put(index + values.versionOffset(), command, now.isPresent());
       case DELETE -> {
         values.set(command.key(), Optional.empty());
         yield KvResult.of(now.isPresent() ? Status.OK : Status.NOT_FOUND, KvCommand.ABSENT);
@@ -120,8 +132,8 @@ public final class KeyValueStateMachine implements StateMachine, MeasuredStateMa
     };
   }
 
-  private KvResult put(long index, KvCommand command, boolean exists) {
-    values.set(command.key(), Optional.of(new Versioned(index, command.value().copy())));
-    return KvResult.of(exists ? Status.OK : Status.CREATED, index);
+  private KvResult put(long version, KvCommand command, boolean exists) {
+    values.set(command.key(), Optional.of(new Versioned(version, command.value().copy())));
+    return KvResult.of(exists ? Status.OK : Status.CREATED, version);
   }
 }

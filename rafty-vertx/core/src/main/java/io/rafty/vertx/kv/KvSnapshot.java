@@ -10,11 +10,13 @@ import java.util.function.Supplier;
 
 /**
  * The format of a snapshot: one byte for the format; for each key the length of the key, the key, its version, the
- * length of its value, and the value; at the end -1 and the number of keys.
+ * length of its value, and the value; at the end -1 and the number of keys. Format 2 is written only if new
+ * versions have an offset, which then follows the first byte.
  */
 final class KvSnapshot {
 
-  private static final byte FORMAT = 1;
+  private static final byte WITHOUT_OFFSET = 1;
+  private static final byte FORMAT = 2;
   private static final int END = -1;
   private static final int FULL_BYTES = 64 << 10;
 
@@ -26,7 +28,8 @@ final class KvSnapshot {
     Supplier<Optional<Map.Entry<String, Values.Versioned>>> rest = values.beginSnapshot();
     return new ChunkSource() {
 
-      private Buffer chunk = Buffer.buffer().appendByte(FORMAT);
+      private Buffer chunk = values.versionOffset() == 0 ? Buffer.buffer().appendByte(WITHOUT_OFFSET)
+        : Buffer.buffer().appendByte(FORMAT).appendLong(values.versionOffset());
       private long count;
       private boolean ended;
 
@@ -88,12 +91,9 @@ final class KvSnapshot {
     private void take(Buffer chunk) {
       Buffer bytes = rest.length() == 0 ? chunk : rest.appendBuffer(chunk);
       int at = 0;
-      if (!begun && bytes.length() > 0) {
-        begun = true;
-        if (bytes.getByte(at++) != FORMAT) {
-          throw broken("its format is " + bytes.getByte(0) + " and should be " + FORMAT
-            + ": start the server with the version that wrote it");
-        }
+      if (!begun) {
+        at = takeHead(bytes);
+        begun = at > 0;
       }
       int size = takeOne(bytes, at);
       while (size > 0) {
@@ -101,6 +101,20 @@ final class KvSnapshot {
         size = takeOne(bytes, at);
       }
       rest = bytes.getBuffer(at, bytes.length());
+    }
+
+    /** Takes what precedes the records. Returns its size, or 0 if it has not arrived completely. */
+    private int takeHead(Buffer bytes) {
+      if (bytes.length() > 0 && bytes.getByte(0) == WITHOUT_OFFSET) {
+        return 1;
+      } else if (bytes.length() > 0 && bytes.getByte(0) != FORMAT) {
+        throw broken("its format is " + bytes.getByte(0) + " and should be 1 or " + FORMAT
+          + ": start the server with the version that wrote it");
+      } else if (bytes.length() < 1 + Long.BYTES) {
+        return 0;
+      }
+      values.versionOffset(bytes.getLong(1));
+      return 1 + Long.BYTES;
     }
 
     /** Takes the record at this position. Returns its size, or 0 if it has not arrived completely. */

@@ -51,6 +51,7 @@ final class Values {
   private int snapshot;
   private boolean reading;
   private long heapBytes;
+  private long versionOffset;
 
   /** An estimate of the heap that an entry takes. */
   static long heapBytes(String key, Buffer value) {
@@ -60,6 +61,15 @@ final class Values {
   /** The same for all entries. */
   long heapBytes() {
     return heapBytes;
+  }
+
+  /** What is added to the index of an entry to get the version of the value that it writes. */
+  long versionOffset() {
+    return versionOffset;
+  }
+
+  void versionOffset(long offset) {
+    versionOffset = offset;
   }
 
   Optional<Versioned> get(String key) {

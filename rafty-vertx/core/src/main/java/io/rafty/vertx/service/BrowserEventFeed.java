@@ -54,6 +54,8 @@ final class BrowserEventFeed {
    * {@code compute}.
    */
   private final Map<Long, PageRead> reads = new ConcurrentHashMap<>();
+  /** For each gap in the event numbers that a read has passed, the number after the gap by the number before it. */
+  private final Map<Long, Long> gaps = new ConcurrentHashMap<>();
   /** The highest event number that was read so far. */
   private final AtomicLong newest = new AtomicLong(-1);
   private final AtomicReference<Future<Void>> lastQueuedRead = new AtomicReference<>(Future.succeededFuture());
@@ -84,7 +86,12 @@ final class BrowserEventFeed {
 
   /** Returns the event after the given number, if that event has already been encoded. */
   Optional<SharedMessage> next(long after) {
-    return recent.get(after + 1);
+    return recent.get(numberAfter(after));
+  }
+
+  /** The number of the event after the given number. Valid once that event has been read. */
+  long numberAfter(long after) {
+    return gaps.isEmpty() ? after + 1 : gaps.getOrDefault(after, after + 1);
   }
 
   /** Calls the waiter once, on any thread, as soon as the event after the given number is available. */
@@ -166,10 +173,12 @@ final class BrowserEventFeed {
     /** Completes when the read has ended, or is cancelled. */
     private final Promise<Void> done = Promise.promise();
     private Optional<SharedMessage> first = Optional.empty();
+    private long previous;
 
     PageRead(Context context, long after) {
       this.context = context;
       this.after = after;
+      this.previous = after;
     }
 
     void start() {
@@ -190,6 +199,10 @@ final class BrowserEventFeed {
     }
 
     private void found(NumberedChange<Buffer> change) {
+      if (change.number() != previous + 1) {
+        gaps.put(previous, change.number());
+      }
+      previous = change.number();
       SharedMessage event = encode(change, context.owner());
       if (first.isEmpty()) {
         first = Optional.of(event);

@@ -36,7 +36,8 @@ final class BrowserEventStream {
   private final Context connection;
   private final ServerSentEvents browser;
   private final String history;
-  private final Handler<AsyncResult<SharedMessage>> waiter;
+  /** Set when the stream begins to follow a feed. */
+  private Handler<AsyncResult<SharedMessage>> waiter = event -> { };
   /** The number of the last event that was passed to the browser's stream. */
   private long after;
   private boolean waiting;
@@ -46,7 +47,6 @@ final class BrowserEventStream {
     this.connection = context.vertx().getOrCreateContext();
     this.browser = new ServerSentEvents(context, node.machine().node());
     this.history = node.history();
-    this.waiter = event -> connection.runOnContext(hop -> arrived(event));
   }
 
   static void serve(RoutingContext context, ServiceNode<?> node, Service<?, ?> service) {
@@ -87,6 +87,7 @@ final class BrowserEventStream {
 
   private void follow(long start, BrowserEventFeed feed) {
     after = start;
+    waiter = event -> connection.runOnContext(hop -> arrived(event, feed));
     long timer = context.vertx().setPeriodic(COMMENT_MILLIS, due -> browser.offer(COMMENT));
     browser.whenOver().onComplete(over -> {
       context.vertx().cancelTimer(timer);
@@ -103,7 +104,7 @@ final class BrowserEventStream {
     }
     Optional<SharedMessage> event = feed.next(after);
     if (event.isPresent()) {
-      after++;
+      after = feed.numberAfter(after);
     } else {
       waiting = true;
       feed.await(connection, after, waiter);
@@ -111,13 +112,13 @@ final class BrowserEventStream {
     return event;
   }
 
-  private void arrived(AsyncResult<SharedMessage> event) {
+  private void arrived(AsyncResult<SharedMessage> event, BrowserEventFeed feed) {
     if (event.failed()) {
       end(event.cause());
       return;
     }
     waiting = false;
-    after++;
+    after = feed.numberAfter(after);
     browser.send(event.result());
   }
 

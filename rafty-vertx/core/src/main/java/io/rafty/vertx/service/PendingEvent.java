@@ -10,7 +10,8 @@ import java.util.List;
  * The next event that a consumer must handle.
  *
  * @param consumer the name of the consumer
- * @param number the number of the event, for {@link ServiceNode#skipEvent}
+ * @param number the number of the event, for {@link ServiceNode#skipEvent}. Consumers count events without gaps, so
+ *   after a restore this is not the number that {@link ServiceNode#changes} gives
  * @param backlog the number of events that the consumer has not handled, including this event
  * @param json the event as it is stored. It is available even if the current code cannot read it
  */

@@ -8,6 +8,7 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.builtin.NumberSource;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.Json;
@@ -51,7 +52,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of {@link Service#create}: holds the service's state on one server. */
-final class TransactionalServiceStateMachine<S, E> implements TransactionalMachine, EventRetainingStateMachine {
+final class TransactionalServiceStateMachine<S, E>
+    implements TransactionalMachine, EventRetainingStateMachine, NumberSource {
 
   /** An empty request. As a command, it only advances the time. As a query, it returns the number of the last event. */
   static final Buffer NOTHING = Buffer.buffer(PendingBackgroundWork.NO_COMMAND);
@@ -217,6 +219,11 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
     }
   }
 
+  @Override
+  public void raiseNumbers(long index, long floor, long idFloor) {
+    metadata.raiseNumbers(floor, idFloor);
+  }
+
   /** Decodes a new command with all checks. */
   private Command<?> decodeNew(Buffer bytes) {
     checkedBytes = null;
@@ -296,11 +303,11 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
 
   private Future<Buffer> answer(long clusterMillis, Buffer bytes) {
     if (NOTHING.equals(bytes)) {
-      return Future.succeededFuture(Buffer.buffer(Long.toString(metadata.lastChange())));
+      return Future.succeededFuture(Buffer.buffer(Long.toString(metadata.lastPosition())));
     }
     return ExceptionSafeCalls.call(() -> {
       Query<?> query = decodeQuery(bytes);
-      Moment now = new Moment(Math.max(clusterMillis, metadata.time()), metadata.version(), metadata.lastChange());
+      Moment now = new Moment(Math.max(clusterMillis, metadata.time()), metadata.version(), metadata.lastPosition());
       TypeSerializer.View view = AllFieldsMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED
         : TypeSerializer.View.REDACTED;
       return Future.succeededFuture(timed(query,

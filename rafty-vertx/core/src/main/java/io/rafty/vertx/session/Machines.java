@@ -25,6 +25,11 @@ public final class Machines {
 
   private final SortedMap<String, ManagedStateMachine> byName = new TreeMap<>();
   private final SortedMap<String, LeaderExecutedStateMachine> transactional = new TreeMap<>();
+  /**
+   * The floors of all restores and recoveries, by entry. A state machine that is added later needs them too, whether
+   * its server replays those entries or restores a snapshot.
+   */
+  private final SortedMap<Long, NumberFloor> floors = new TreeMap<>();
   /** Kept apart, because most commands are for this one. */
   private final ManagedStateMachine unnamed;
   private final boolean stateless;
@@ -134,6 +139,12 @@ public final class Machines {
     findOutdated();
   }
 
+  /** Applies the entry of a restore or a recovery. */
+  void raiseNumbers(long index, NumberFloor floor) {
+    floors.put(index, floor);
+    byName.values().forEach(slot -> slot.raiseNumbers(index, floor));
+  }
+
   /** Asks the state machines again whether their code fits the stored data. */
   public void checkCompatibility() {
     byName.values().forEach(ManagedStateMachine::checkCompatibility);
@@ -198,6 +209,7 @@ public final class Machines {
 
   void forget() {
     byName.values().forEach(ManagedStateMachine::forget);
+    floors.clear();
     furthest = 0;
     restoredAt = 0;
     outdated = Optional.empty();
@@ -240,10 +252,13 @@ public final class Machines {
 
   void note(SnapshotAttributes notes) {
     byName.values().forEach(slot -> slot.note(notes));
+    notes.putFloors(floors);
   }
 
   void restored(SnapshotAttributes notes) {
     byName.values().forEach(slot -> slot.restored(notes));
+    floors.clear();
+    notes.floors().forEach(this::raiseNumbers);
     restoredAt = notes.index();
     findOutdated();
   }

@@ -5,6 +5,7 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.builtin.NumberSource;
 import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.input.internal.SnapshotLogCheck;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
@@ -46,6 +47,8 @@ final class ManagedStateMachine {
   private boolean distinctKeys;
   /** The index of the last restored snapshot that contained a state for this state machine; 0 if there was none. */
   private long restoredAt;
+  /** The state contains each {@link NumberFloor} up to this entry. A repair does not reset it, as the state stays. */
+  private long raisedUpTo;
   /** True if the state dates from before a repair, so that no command must be applied to it. */
   private boolean stale;
   /** True from the beginning of a restore until it succeeds. */
@@ -137,6 +140,14 @@ final class ManagedStateMachine {
   void applyUpgradeRecord(JsonObject record) {
     transactions().applyUpgradeRecord(record);
     checkCompatibility();
+  }
+
+  /** Applies the entry of a restore or a recovery, unless the state contains it. */
+  void raiseNumbers(long index, NumberFloor numbers) {
+    if (index > raisedUpTo && machine instanceof NumberSource source) {
+      source.raiseNumbers(index, numbers.floor(), numbers.idFloor());
+      raisedUpTo = index;
+    }
   }
 
   void checkCompatibility() {
@@ -367,6 +378,7 @@ final class ManagedStateMachine {
       : attributes.index();
     boolean current = startedWith > 0 && startedWith >= needed;
     restoredAt = attributes.index();
+    raisedUpTo = attributes.index();
     if (synced.isPresent() || current) {
       return Future.succeededFuture();
     }

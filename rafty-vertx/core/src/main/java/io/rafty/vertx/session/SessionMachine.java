@@ -237,6 +237,11 @@ public final class SessionMachine implements StateMachine {
       return MigratedCommand.decode(head.command(data)).map(migrated -> asDecided(index, migrated))
         .orElseGet(() -> Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED)));
     }
+    if (head.kind() == Envelope.PLAIN && head.machine(data).equals(NumberFloor.MACHINE) && !skipped.contains(index)) {
+      machines.raiseNumbers(index, NumberFloor.decode(head.command(data)));
+      table.requireFormat3();
+      return Future.succeededFuture(Answer.EMPTY);
+    }
     table.advance(head.time());
     if (head.kind() == Envelope.PLAIN && head.machine(data).equals(KeyDigests.MACHINE) && !skipped.contains(index)) {
       // a witness decides nothing by keys, and its heap may be too small for their digests

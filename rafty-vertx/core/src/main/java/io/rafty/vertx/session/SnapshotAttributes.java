@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Named numbers that a snapshot stores in addition to sessions and states. {@link TableSnapshot} stores a hash of each
@@ -51,6 +53,11 @@ record SnapshotAttributes(long index, Map<Long, Long> byKey) {
   /** The value is {@link KeyScopes#from}; absent while keys are not scoped. */
   static final String SCOPED_FROM = "scoped from";
 
+  /** These three are followed by the number of a restore or a recovery, from 0 on. */
+  private static final String FLOOR_INDEX = "floor index/";
+  private static final String FLOOR = "floor/";
+  private static final String ID_FLOOR = "id floor/";
+
   private static final String ORIGIN = "origin";
   private static final String SUM = "sum";
   private static final String BRANCH_INDEX = "branch index";
@@ -71,6 +78,26 @@ record SnapshotAttributes(long index, Map<Long, Long> byKey) {
   OptionalLong get(String name) {
     Long value = byKey.get(key(name));
     return value == null ? OptionalLong.empty() : OptionalLong.of(value);
+  }
+
+  void putFloors(SortedMap<Long, NumberFloor> byEntry) {
+    int number = 0;
+    for (Map.Entry<Long, NumberFloor> each : byEntry.entrySet()) {
+      put(FLOOR_INDEX + number, each.getKey());
+      put(FLOOR + number, each.getValue().floor());
+      put(ID_FLOOR + number, each.getValue().idFloor());
+      number++;
+    }
+  }
+
+  /** The floors of all restores and recoveries, by entry. */
+  SortedMap<Long, NumberFloor> floors() {
+    SortedMap<Long, NumberFloor> byEntry = new TreeMap<>();
+    for (int number = 0; get(FLOOR_INDEX + number).isPresent(); number++) {
+      byEntry.put(get(FLOOR_INDEX + number).orElseThrow(),
+        new NumberFloor(get(FLOOR + number).orElseThrow(), get(ID_FLOOR + number).orElseThrow()));
+    }
+    return byEntry;
   }
 
   /**

@@ -13,9 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The first format of the key-value machine's commands, results and snapshots. */
+/** The formats of the key-value machine's commands, results and snapshots. */
 class KvFormatTest {
 
   private static final String KEY = "k\u00e9y";
@@ -58,9 +59,40 @@ class KvFormatTest {
       assertEquals(2, restored.size());
       assertEquals(new KvResult(KvResult.Status.OK, 3, Buffer.buffer("value")),
         KvResult.CODEC.decode(restored.query(KvCommand.CODEC.encode(commands.get("get"))).result()));
-      Buffer newer = snapshot.copy().setByte(0, (byte) 2);
+      Buffer newer = snapshot.copy().setByte(0, (byte) 3);
       String why = KeyValueStateMachine.create().restore(5, singleChunk(newer)).cause().getMessage();
-      assertTrue(why.contains("format is 2 and should be 1: start the server with"), why);
+      assertTrue(why.contains("format is 3 and should be 1 or 2: start the server with"), why);
     }
+  }
+
+  @Test
+  void aSnapshotAfterARestoreKeepsItsFormat() throws IOException {
+    KeyValueStateMachine machine = KeyValueStateMachine.create();
+    Buffer put = KvCommand.CODEC.encode(KvCommand.put(KEY, Buffer.buffer("value"), KvCommand.ANY));
+    machine.apply(3, put);
+    machine.raiseNumbers(4, 1_800_000_000_000_000L, 0);
+    try (Golden golden = Golden.open("kv-2.txt")) {
+      Buffer snapshot = golden.check("snapshot", whole(machine.snapshot().result().orElseThrow()));
+      Iterator<Buffer> bytes = IntStream.range(0, snapshot.length()).mapToObj(at -> snapshot.getBuffer(at, at + 1))
+        .iterator();
+      KeyValueStateMachine restored = KeyValueStateMachine.create();
+      assertTrue(restored.restore(4, () -> Future.succeededFuture(bytes.hasNext() ? Optional.of(bytes.next())
+        : Optional.empty())).succeeded());
+      assertEquals(3, version(restored.query(KvCommand.CODEC.encode(KvCommand.get(KEY)))));
+      assertEquals(1_800_000_000_000_001L, version(restored.apply(5, put)));
+    }
+  }
+
+  @Test
+  void aFloorBelowTheVersionsIsAddedToThem() {
+    KeyValueStateMachine machine = KeyValueStateMachine.create();
+    machine.raiseNumbers(4, 9_000, 0);
+    machine.raiseNumbers(10, 2_000, 0);
+    assertEquals(11_007, version(machine.apply(11,
+      KvCommand.CODEC.encode(KvCommand.put(KEY, Buffer.buffer("value"), KvCommand.ANY)))));
+  }
+
+  private static long version(Future<Buffer> result) {
+    return KvResult.CODEC.decode(result.result()).version();
   }
 }

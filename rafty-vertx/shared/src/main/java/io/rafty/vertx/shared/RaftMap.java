@@ -67,7 +67,8 @@ public interface RaftMap<K, V> extends AsyncMap<K, V> {
    * Reports each change after a revision, exactly once and in order, when this server learns that it is committed;
    * without a leader, it learns of none. Changes are not queued: the handler gets the next ones after it has returned.
    * The cluster keeps the latest 10,000 changes of all maps, up to 4 MiB. If the watch misses some of this map, it
-   * fails with {@code WATCHER_LAGS}; {@link #follow} does not. Revisions are the same on every server.
+   * fails with {@code WATCHER_LAGS}; {@link #follow} does not. It also fails if the revision was lost in a restore
+   * or a recovery. Revisions are the same on every server.
    *
    * @param prefix  the prefix of the keys to watch, of up to 512 bytes; empty for all
    * @param handler called on the context of the {@link RaftSharedData}; it must not block, and if it throws, the watch

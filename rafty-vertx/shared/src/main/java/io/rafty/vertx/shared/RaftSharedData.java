@@ -254,7 +254,7 @@ public final class RaftSharedData {
 
   /**
    * Makes all later fencing tokens, and revisions, larger than a number. Call it when resources have seen tokens that
-   * the cluster has forgotten, as after restoring a backup.
+   * this cluster does not know, such as those of another lock service. A restore or a recovery raises them by itself.
    *
    * @param floor up to 2<sup>62</sup>; has no effect if tokens are larger already
    */

@@ -4,6 +4,7 @@ import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.builtin.ErasableHistory;
+import io.rafty.vertx.builtin.NumberSource;
 import io.rafty.vertx.builtin.ThreadSafeUrgency;
 import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.shared.MapChange.Kind;
@@ -41,7 +42,7 @@ import java.util.Optional;
  * <p>On a Vert.x context, long work is done in slices of a few milliseconds, so that the node keeps answering
  * heartbeats: a snapshot, a restore, and a command that removes many entries or concerns many watchers.
  */
-public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency, ErasableHistory {
+public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency, ErasableHistory, NumberSource {
 
   /** A snapshot that keeps less than this, or than a quarter of the state, is not worth replacing. */
   private static final long NEGLIGIBLE_BYTES = 4 << 20;
@@ -224,6 +225,21 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
   public void eraseHistory() {
     savesHistory = false;
     state.maps().eraseHistory();
+  }
+
+  /**
+   * Not part of the API.
+   *
+   * @hidden
+   */
+  @Override
+  public void raiseNumbers(long index, long floor, long idFloor) {
+    polls.begin(state);
+    state.skipRevisionsTo(NumberSource.raised(state.common().revision(), floor));
+    polls.wakeAll();
+    while (polls.answerOne(state) > 0) {
+      // tells the watchers that already wait at a lost revision
+    }
   }
 
   /** Taken immediately, without a copy: the state consists of trees that never change. */

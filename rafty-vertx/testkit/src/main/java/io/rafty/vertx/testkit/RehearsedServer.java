@@ -39,7 +39,7 @@ final class RehearsedServer {
     this.folder = folder;
   }
 
-  /** Creates the data folder of the server {@code id} from a backup, as {@code rafty restore} does. */
+  /** Creates the data folder of the server {@code id} as {@code rafty restore} does, but raises no numbers. */
   void restore(Path backup, String id) {
     if (Files.isDirectory(backup)) {
       throw new IllegalArgumentException(backup + " is a folder, but a rehearsal needs a file that 'rafty backup' has"
@@ -55,8 +55,8 @@ final class RehearsedServer {
       SnapshotStore store = newSnapshots();
       log.open().await();
       store.open().await();
-      reader.restore(BackupReader.inNewCluster(original, CLUSTER_ID, new Member(id, id, MemberRole.VOTER).in(1)), log,
-        store);
+      reader.restore(BackupReader.inNewCluster(original, CLUSTER_ID, new Member(id, id, MemberRole.VOTER).in(1)),
+        List.of(), log, store);
     } catch (CorruptLogException e) {
       throw new IllegalArgumentException(backup + " is damaged: " + e.what() + " at byte " + e.offset()
         + ". Copy the file again, or take another backup", e);

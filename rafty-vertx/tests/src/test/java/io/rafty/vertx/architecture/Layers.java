@@ -161,6 +161,8 @@ final class Layers {
     new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.OfflineLogReader .session.DecodedCommandEntry"),
     // a recovery completes the log of a group from the journal
     new Row("..DataFolder", ".log.journal.JournalFolder"),
+    // a restore and a recovery write the entry that raises the numbers
+    new Row(".tool.(folder|backup|recovery).*", ".session.NumberFloor"),
     // the command "rafty dump" reads and decodes snapshots
     new Row("..DumpCommand", ".log.snapshots.SnapshotDataStream .session.SnapshotStateFinder .service.dump.*"),
     // VertxEnv needs internals for logging, tracing, noticing that a context closes, and timers without a delay

@@ -18,6 +18,7 @@ import io.rafty.vertx.log.verify.Verifier.Mode;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.session.NumberFloor;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.EntryType;
@@ -55,6 +56,7 @@ class RecoverCrashTest {
   private static final int SEEDS = 400;
   private static final long ENTRIES = 30;
   private static final String ID = "4";
+  private static final NumberFloor FLOOR = new NumberFloor(7_000, 500);
 
   /** The server that a crash has left. */
   private enum Left { OLD, SILENT, NEW }
@@ -98,7 +100,7 @@ class RecoverCrashTest {
       RecoveryPlan plan = RecoveryPlan.of(report, survivors, !complete && begun, drops,
         surroundings.newClusterId("old"));
       ClusterRecovery recovery = new ClusterRecovery(surroundings, disk, bug.apply(plan));
-      return drops ? recovery.dropDamagedWrite("bad memory") : recovery.recover("fire in room 3");
+      return drops ? recovery.dropDamagedWrite("bad memory") : recovery.recover("fire in room 3", FLOOR);
     }
 
     private boolean isDamaged() throws IOException {
@@ -132,6 +134,7 @@ class RecoverCrashTest {
     private Left left() {
       Log log = FileLog.create(disk, Folders.SEGMENT_BYTES);
       RecoveredLog found = run(log.open());
+      List<LogEntry> last = run(log.read(found.lastIndex(), 1, 1 << 10));
       run(log.close());
       assertTrue(found.lastIndex() >= ENTRIES, () -> "entries were lost: " + found.lastIndex());
       Configuration members = Configuration.fromBuffer(found.configurations()
@@ -143,6 +146,7 @@ class RecoverCrashTest {
       assertEquals(found.hardState().clusterId(), members.clusterId(), "members of another cluster are in force");
       assertTrue(!members.clusterId().equals(Folders.CLUSTER), "the new cluster has the id of the old one");
       assertEquals(List.of(ID), members.voters());
+      assertEquals(List.of(FLOOR.toEntry(ENTRIES + 2, found.hardState().term())), last, "the numbers are not raised");
       return Left.NEW;
     }
   }

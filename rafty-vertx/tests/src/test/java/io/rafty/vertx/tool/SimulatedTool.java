@@ -7,11 +7,13 @@ import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.log.verify.Verifier;
+import io.rafty.vertx.session.NumberFloor;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.rafty.vertx.tool.folder.NumberFloorOptions;
 import io.rafty.vertx.tool.recovery.ClusterRecovery;
 import io.rafty.vertx.tool.recovery.RecoveryPlan;
 import io.rafty.vertx.tool.terminal.ToolContext;
@@ -19,6 +21,8 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -71,7 +75,8 @@ public final class SimulatedTool {
     cluster.await(log.open());
     cluster.await(store.open());
     write(store, meta, backup.state());
-    cluster.await(log.append(BackupReader.hardState(meta), List.of()));
+    cluster.await(BackupReader.writeLog(meta,
+      List.of(floor().toEntry(meta.lastIncludedIndex() + 1, meta.lastIncludedTerm())), log));
     server.changedCluster();
     return clusterId;
   }
@@ -82,7 +87,7 @@ public final class SimulatedTool {
     FolderReport report = verify(server);
     String clusterId = context.newClusterId(report.configuration().clusterId());
     RecoveryPlan plan = RecoveryPlan.of(report, List.of(RecoveryPlan.name(report)), false, false, clusterId);
-    cluster.await(new ClusterRecovery(context, server.disk(), plan).recover("a fire"));
+    cluster.await(new ClusterRecovery(context, server.disk(), plan).recover("a fire", floor()));
     SnapshotStore store = FileSnapshots.create(server.snapshotDisk());
     if (cluster.await(store.open()).isPresent()) {
       Saved newest = read(cluster.await(store.newest()).orElseThrow());
@@ -92,6 +97,11 @@ public final class SimulatedTool {
     }
     server.changedCluster();
     return clusterId;
+  }
+
+  /** The tool's clock advances with the simulated time. */
+  private NumberFloor floor() {
+    return new NumberFloorOptions().choose(Clock.offset(context.clock(), Duration.ofMillis(cluster.world().millis())));
   }
 
   private static FolderReport verify(SimServer server) {

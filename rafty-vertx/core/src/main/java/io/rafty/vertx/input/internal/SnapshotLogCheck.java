@@ -1,5 +1,6 @@
 package io.rafty.vertx.input.internal;
 
+import io.rafty.vertx.ServerId;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.Optional;
@@ -25,6 +26,16 @@ public final class SnapshotLogCheck {
       .map(cluster -> new Mismatch("the newest snapshot belongs to cluster " + cluster + ", but the log "
         + (log.fresh() ? "is empty" : "belongs to cluster " + log.clusterId()),
         "restore the log that belongs to the snapshot"));
+  }
+
+  /**
+   * True if the snapshot is a restored backup, and its server has never been a candidate. The log then has no command:
+   * at most the entry that raises the numbers follows the snapshot.
+   */
+  public static boolean isJustRestored(Optional<SnapshotMeta> newest, HardState log) {
+    return log.clusterId().contains(HardState.successorSuffix("")) && log.votedFor().equals(ServerId.NONE)
+      && newest.filter(meta -> meta.lastIncludedTerm() == log.term() && meta.configuration().everybody().stream()
+        .allMatch(member -> member.serverId().equals(log.server()))).isPresent();
   }
 
   /** Checks that the snapshot covers all entries up to the base of the log. */

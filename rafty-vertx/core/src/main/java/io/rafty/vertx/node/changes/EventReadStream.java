@@ -67,6 +67,8 @@ public final class EventReadStream<E> implements ReadStream<NumberedChange<E>> {
   private @Nullable Promise<ChangePage> awaited;
   private WaitingEventReaders.Position position;
   private long after;
+  /** The number of the next event of the page. */
+  private long nextNumber;
   /** The number of the server's latest event when the page was read. */
   private long last;
   /**
@@ -196,7 +198,8 @@ public final class EventReadStream<E> implements ReadStream<NumberedChange<E>> {
         return;
       }
       E event = decode(page.next());
-      callback.handle(new NumberedChange<>(++after, event));
+      after = nextNumber++;
+      callback.handle(new NumberedChange<>(after, event));
     }
   }
 
@@ -205,7 +208,7 @@ public final class EventReadStream<E> implements ReadStream<NumberedChange<E>> {
       // decode a copy, because other readers share the same page
       return codec.decode(event.copy());
     } catch (UnreadableEventException e) {
-      throw new ChangesLostException(after, last, e);
+      throw new ChangesLostException(nextNumber - 1, last, e);
     }
   }
 
@@ -222,7 +225,8 @@ public final class EventReadStream<E> implements ReadStream<NumberedChange<E>> {
         if (end.succeeded()) {
           page = end.result().events().iterator();
           last = end.result().last();
-          boolean behind = after + end.result().events().size() < last;
+          nextNumber = end.result().first();
+          boolean behind = nextNumber + end.result().events().size() <= last;
           pages = behind && demand.get() == Long.MAX_VALUE ? Math.min(MAX_PAGES, PAGES_GROWTH_FACTOR * pages) : pages;
           work();
         } else {

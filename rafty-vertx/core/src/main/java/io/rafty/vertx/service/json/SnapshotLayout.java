@@ -24,10 +24,12 @@ public enum SnapshotLayout {
    */
   WITH_BACKFILL(4, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS, Part.POSITIONS),
   /** Written only while a timer has the mark of a failure. A backfill may be running too. */
-  WITH_FAILED_TIMERS(5, Part.NEXT_COLLECTION, Part.MARKED_TIMERS, Part.EVENTS, Part.POSITIONS);
+  WITH_FAILED_TIMERS(5, Part.NEXT_COLLECTION, Part.MARKED_TIMERS, Part.EVENTS, Part.POSITIONS),
+  /** Written after a restore or a recovery. Its metadata has the raised numbers, which no reader may ignore. */
+  WITH_RAISED_NUMBERS(6, Part.NEXT_COLLECTION, Part.MARKED_TIMERS, Part.EVENTS, Part.POSITIONS);
 
   /** The highest format that this release reads. */
-  public static final SnapshotLayout NEWEST = WITH_FAILED_TIMERS;
+  public static final SnapshotLayout NEWEST = WITH_RAISED_NUMBERS;
 
   /** A JSON value between the metadata and the state. */
   public enum Part {

@@ -1,9 +1,8 @@
 package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.ServerId;
+import io.rafty.vertx.input.internal.SnapshotLogCheck;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -64,10 +63,7 @@ final class ServiceStartupSteps {
    * write, data of the old kind.
    */
   private void allowConversion(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
-    HardState state = log.hardState();
-    boolean allowed = state.clusterId().contains(HardState.successorSuffix(""))
-      && state.votedFor().equals(ServerId.NONE) && snapshot.filter(meta -> log.lastIndex() <= meta.lastIncludedIndex()
-        && meta.configuration().everybody().size() == 1).isPresent();
+    boolean allowed = SnapshotLogCheck.isJustRestored(snapshot, log.hardState());
     machines.forEach(machine -> machine.allowConversion(allowed));
   }
 

@@ -7,6 +7,7 @@ import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.session.NumberFloor;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -21,6 +22,7 @@ import io.rafty.vertx.tool.terminal.ToolException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 
 /** Creates the data folder of a new cluster from a backup. */
@@ -44,7 +46,7 @@ final class ClusterRestore {
   }
 
   /** Creates the folders of the first member. Returns the id of the new cluster. */
-  String into(DataFolder folder, Member first) throws IOException {
+  String into(DataFolder folder, Member first, NumberFloor numbers) throws IOException {
     SnapshotMeta backup = BackupFile.check(context, file, progress).meta();
     mustBeEmpty(folder.log(), folder.snapshots());
     mustBeEmpty(folder.snapshots(), folder.snapshots());
@@ -57,9 +59,10 @@ final class ClusterRestore {
     try {
       log.open().await();
       store.open().await();
-      new AuditLog(disk).restored(context, file.toString(), backup, meta);
+      new AuditLog(disk).restored(context, file.toString(), backup, meta, numbers);
       return BackupFile.withReader(context, file, progress, "Restoring", reader -> {
-        reader.restore(meta, log, store);
+        reader.restore(meta, List.of(numbers.toEntry(meta.lastIncludedIndex() + 1, meta.lastIncludedTerm())), log,
+          store);
         return clusterId;
       });
     } finally {

@@ -9,8 +9,10 @@ import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.options.Addresses;
+import io.rafty.vertx.session.NumberFloor;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.tool.folder.AuditLog;
 import io.rafty.vertx.tool.folder.BackupFile;
 import io.rafty.vertx.tool.folder.BackupFolder;
 import io.rafty.vertx.tool.folder.DataFolder;
@@ -108,7 +110,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
   }
 
   /** Creates the folder of each group in the data folder of a server; {@code first} has the address of that server. */
-  int restore(Path data, Supplier<Member> first) throws IOException {
+  int restore(Path data, Supplier<Member> first, NumberFloor numbers) throws IOException {
     List<String> names = BackupFolder.groups(folder);
     if (names.isEmpty()) {
       throw noBackups();
@@ -120,11 +122,11 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
       Member server = first.get();
       Member member = server.at(server.address() + GroupName.path(name));
       if (!Files.exists(target.log())) {
-        restoreAtOnce(backup, target.log(), member);
-      } else if (isRestored(target, backup, member)) {
+        restoreAtOnce(backup, target.log(), member, numbers);
+      } else if (isRestored(target, backup, member, numbers)) {
         return false;
       } else {
-        new ClusterRestore(context, backup, false).into(target, member);
+        new ClusterRestore(context, backup, false).into(target, member, numbers);
       }
       return true;
     });
@@ -134,16 +136,16 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
    * Restores into a temporary folder and renames it, because a rerun would reject a partial folder. The temporary name
    * is not a valid group name, so no server takes the folder for a group.
    */
-  private void restoreAtOnce(Path backup, Path target, Member member) throws IOException {
+  private void restoreAtOnce(Path backup, Path target, Member member, NumberFloor numbers) throws IOException {
     Path part = target.resolveSibling("." + target.getFileName() + ".restoring");
     MigrationFileOperations changes = new MigrationFileOperations();
     changes.delete(part);
-    new ClusterRestore(context, backup, false).into(DataFolder.of(part, Optional.empty()), member);
+    new ClusterRestore(context, backup, false).into(DataFolder.of(part, Optional.empty()), member, numbers);
     changes.move(part, target);
   }
 
-  /** True if the folder was restored from this backup for this member, and has not changed since. */
-  private boolean isRestored(DataFolder target, Path backup, Member member) throws IOException {
+  /** True if the folder was restored from this backup for this member and next id, and has not changed since. */
+  private boolean isRestored(DataFolder target, Path backup, Member member, NumberFloor numbers) throws IOException {
     if (!Files.isDirectory(target.snapshots())) {
       return false;
     }
@@ -151,7 +153,8 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
     FolderReport found = target.verify(context, false);
     return found.hardState().clusterId().endsWith(HardState.successorSuffix(meta.configuration().clusterId()))
       && found.snapshot().filter(own -> own.lastIncludedIndex() == meta.lastIncludedIndex()).isPresent()
-      && found.hardState().term() == meta.lastIncludedTerm() && found.lastIndex() <= meta.lastIncludedIndex()
+      && found.hardState().term() == meta.lastIncludedTerm() && found.lastIndex() == meta.lastIncludedIndex() + 1
+      && AuditLog.isRestoredWithSameNextId(target.log(), numbers)
       && found.configuration().member(member.id()).filter(own -> Addresses.same(own.address(), member.address()))
         .isPresent();
   }

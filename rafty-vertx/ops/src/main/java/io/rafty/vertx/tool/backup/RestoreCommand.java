@@ -4,8 +4,10 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.internal.InvisibleCharacterDetector;
+import io.rafty.vertx.session.NumberFloor;
 import io.rafty.vertx.tool.folder.AuditLog;
 import io.rafty.vertx.tool.folder.DataFolder;
+import io.rafty.vertx.tool.folder.NumberFloorOptions;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.Spool;
@@ -26,7 +28,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "restore", description = {
   "Creates the data folder for the first server of a new cluster from a backup.",
   "The new cluster has an id of its own, so servers of the old one can never mix with it. Start the server, and let"
-    + " others with empty folders join it."})
+    + " others with empty folders join it.",
+  NumberFloorOptions.HELP})
 public final class RestoreCommand implements Callable<Integer> {
 
   private final ToolContext context;
@@ -51,6 +54,9 @@ public final class RestoreCommand implements Callable<Integer> {
   private Optional<Path> snapshots = Optional.empty();
 
   @Mixin
+  private NumberFloorOptions floors = new NumberFloorOptions();
+
+  @Mixin
   private Format format = new Format();
 
   @Option(names = "--no-progress", description = "show no progress bar")
@@ -63,22 +69,26 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Member first = member();
+    NumberFloor numbers = floors.choose(context.clock());
     if (Files.isDirectory(file) && snapshots.isEmpty()) {
-      return new GroupBackups(context, format, file).restore(folder, this::member);
+      int code = new GroupBackups(context, format, file).restore(folder, this::member, numbers);
+      if (code == ExitCode.OK.number() && !format.json()) {
+        NumberFloorOptions.explain(numbers, context.out());
+      }
+      return code;
     }
     try (Spool spool = Spool.of(file)) {
       String clusterId = new ClusterRestore(context, spool.filled(context.in()), !noProgress)
-        .into(DataFolder.of(folder, snapshots), first);
+        .into(DataFolder.of(folder, snapshots), first, numbers);
       String owner = Files.getOwner(folder.resolve(AuditLog.NAME)).getName();
       format.print(context.out(), new JsonObject().put("folder", folder.toString()).put("clusterId", clusterId)
-        .put("id", id).put("address", address).put("owner", owner), out -> {
+        .put("id", id).put("address", address).put("owner", owner).mergeIn(NumberFloorOptions.toJson(numbers)), out -> {
           out.println(folder + ": server '" + id + "', the only member of the new cluster " + clusterId);
           out.println("Start it with nodeId '" + id + "' and the address " + address + ". Then start others,"
             + " with empty folders and " + address + " among their peers: they join.");
           out.println("Do not restore any other server. This server stops serving if it finds that the old cluster has"
             + " a leader: a server that has lost its disk needs no backup, only an empty folder.");
-          out.println("A Service would repeat the ids that it has handed out since the backup. Before callers return,"
-            + " call service.on(node).raiseIds(N) with a number above all of them.");
+          NumberFloorOptions.explain(numbers, out);
           out.println("The files belong to user " + owner + ". If the server runs as another user, change their owner"
             + " with 'chown -R'.");
         });

@@ -1,6 +1,8 @@
 package io.rafty.vertx.tool.folder;
 
 import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.session.NumberFloor;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.tool.remote.Reply;
 import io.rafty.vertx.tool.terminal.ToolContext;
@@ -8,7 +10,9 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The audit log of a data folder: who restored or recovered it, when and why, as one JSON object per line. */
@@ -48,11 +52,22 @@ public final class AuditLog {
       .put("operator", context.operator().get()).put("event", event);
   }
 
-  public void restored(ToolContext context, String file, SnapshotMeta backup,
-                       SnapshotMeta restored) throws IOException {
+  public void restored(ToolContext context, String file, SnapshotMeta backup, SnapshotMeta restored,
+                       NumberFloor numbers) throws IOException {
     add(line(context, "restore").put("file", file).put("lastIndex", backup.lastIncludedIndex())
       .put("lastTerm", backup.lastIncludedTerm()).put("before", backup.configuration().toJson())
-      .put("after", restored.configuration().toJson()));
+      .put("after", restored.configuration().toJson()).mergeIn(NumberFloorOptions.toJson(numbers)));
+  }
+
+  /** True if the folder was restored with the same option {@code --next-id}, or both times without it. */
+  public static boolean isRestoredWithSameNextId(Path folder, NumberFloor numbers) throws IOException {
+    Disk disk = FolderDisk.readOnly(folder, bytes -> { });
+    try {
+      return lines(disk, "restore").stream().anyMatch(line ->
+        Objects.equals(line.getLong("nextId"), NumberFloorOptions.toJson(numbers).getLong("nextId")));
+    } finally {
+      disk.close();
+    }
   }
 
   /** Logs a recovery before it changes anything. */
@@ -66,18 +81,21 @@ public final class AuditLog {
 
   /** The recovery that created the cluster with that id, if there was one. It may be incomplete. */
   public static Optional<JsonObject> recoveryTo(Disk disk, String clusterId) throws IOException {
+    return lines(disk, "recover").stream()
+      .filter(line -> line.getJsonObject("after", new JsonObject()).getString("clusterId", "").equals(clusterId))
+      .findFirst();
+  }
+
+  private static List<JsonObject> lines(Disk disk, String event) throws IOException {
     if (!disk.list().contains(NAME)) {
-      return Optional.empty();
+      return List.of();
     }
     Disk.DiskFile file = disk.open(NAME);
     try {
       ByteBuffer content = ByteBuffer.allocate((int) file.size());
       file.read(0, content);
       return List.of(new String(content.array(), StandardCharsets.UTF_8).split("\n")).stream()
-        .map(Reply::object)
-        .filter(line -> line.getString("event", "").equals("recover")
-          && line.getJsonObject("after", new JsonObject()).getString("clusterId", "").equals(clusterId))
-        .findFirst();
+        .map(Reply::object).filter(line -> line.getString("event", "").equals(event)).toList();
     } finally {
       file.close();
     }

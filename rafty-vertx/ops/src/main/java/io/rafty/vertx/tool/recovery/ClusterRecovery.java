@@ -5,10 +5,12 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.verify.DamagedWrite;
+import io.rafty.vertx.session.NumberFloor;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.tool.folder.AuditLog;
+import io.rafty.vertx.tool.folder.NumberFloorOptions;
 import io.rafty.vertx.tool.terminal.ToolContext;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -19,8 +21,9 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Carries out a {@link RecoveryPlan}, with the folder locked. One append writes the hard state and the entry, in this
- * order. After a crash between the two, the server neither votes nor campaigns until the command is run again.
+ * Carries out a {@link RecoveryPlan}, with the folder locked. One append writes the hard state and the entries, in this
+ * order. After a crash between the two, the server neither votes nor campaigns until the command is run again. The
+ * members and the {@link NumberFloor} are in one write, so the log has both or neither.
  */
 public final class ClusterRecovery {
 
@@ -52,15 +55,18 @@ public final class ClusterRecovery {
   }
 
   /** Completes when the new cluster is durable, and the folder is unlocked. */
-  public Future<Void> recover(String reason) {
+  public Future<Void> recover(String reason, NumberFloor numbers) {
+    LogEntry members = plan.entry();
     Log log = FileLog.create(disk, RaftOptions.DEFAULT_SEGMENT_BYTES);
     return log.open().compose(recovered -> ready(log, recovered))
       .compose(base -> log.read(Math.max(base + 1, plan.self().index() - TAIL_ENTRIES + 1), TAIL_ENTRIES, TAIL_BYTES))
       .compose(tail -> disk.submit(() -> {
-        new AuditLog(disk).begin(context, reason, plan.toJson(digest(tail)));
+        new AuditLog(disk).begin(context, reason,
+          plan.toJson(digest(tail)).mergeIn(NumberFloorOptions.toJson(numbers)));
         return true;
       }))
-      .compose(audited -> log.append(plan.hardState(), List.of(plan.entry())))
+      .compose(audited -> log.append(plan.hardState(),
+        List.of(members, numbers.toEntry(members.index() + 1, members.term()))))
       .compose(appended -> disk.submit(() -> {
         new AuditLog(disk).done(context, plan.after().clusterId());
         return true;

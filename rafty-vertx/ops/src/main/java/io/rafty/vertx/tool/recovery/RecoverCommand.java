@@ -7,9 +7,11 @@ import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.files.Finding.Severity;
 import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.quorum.Quorum;
+import io.rafty.vertx.session.NumberFloor;
 import io.rafty.vertx.tool.folder.AuditLog;
 import io.rafty.vertx.tool.folder.DataFolder;
 import io.rafty.vertx.tool.folder.FileOwnershipTransfer;
+import io.rafty.vertx.tool.folder.NumberFloorOptions;
 import io.rafty.vertx.tool.remote.Credentials;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
@@ -41,7 +43,8 @@ import picocli.CommandLine.Parameters;
     + " cluster. The command is rejected on every other survivor: once the new cluster has a leader, move their folders"
     + " aside, and start them to let them join."
     + " Keep the lost servers from coming back: a majority of them would accept writes as a second cluster (split"
-    + " brain)."})
+    + " brain).",
+  NumberFloorOptions.HELP})
 public final class RecoverCommand implements Callable<Integer> {
 
   private final ToolContext context;
@@ -75,6 +78,9 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(names = "--snapshots", paramLabel = "FOLDER",
     description = "where the snapshots are, if not in the data folder")
   private Optional<Path> snapshots = Optional.empty();
+
+  @Mixin
+  private NumberFloorOptions floors = new NumberFloorOptions();
 
   @Mixin
   private Credentials credentials = new Credentials();
@@ -127,8 +133,9 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     RecoveryPlan plan = RecoveryPlan.of(report, named, interrupted, drops,
       context.newClusterId(report.configuration().clusterId()));
+    NumberFloor numbers = floors.choose(context.clock());
     if (!format.json()) {
-      print(plan, drops);
+      print(plan, drops, numbers);
     }
     if (!dryRun) {
       change(folder, () -> {
@@ -136,7 +143,7 @@ public final class RecoverCommand implements Callable<Integer> {
           new ClusterRecovery(context, FolderDisk.of(place), plan).dropDamagedWrite(reason).await();
         }
         folder.replayJournal(drops);
-        new ClusterRecovery(context, FolderDisk.of(place), plan).recover(reason).await();
+        new ClusterRecovery(context, FolderDisk.of(place), plan).recover(reason, numbers).await();
         folder.relabelSnapshot(plan.after().clusterId());
       });
     }
@@ -239,7 +246,7 @@ public final class RecoverCommand implements Callable<Integer> {
     return new JsonArray(named.stream().sorted(Survivor.BEST_FIRST).map(Survivor::toString).toList());
   }
 
-  private void print(RecoveryPlan plan, boolean drops) {
+  private void print(RecoveryPlan plan, boolean drops, NumberFloor numbers) {
     PrintWriter out = context.out();
     Survivor self = plan.self();
     List<String> ids = plan.survivors().stream().map(Survivor::id).toList();
@@ -260,5 +267,6 @@ public final class RecoverCommand implements Callable<Integer> {
     out.println("                  3. Never start a server again with a folder of the old cluster:");
     out.println("                     a majority of them would accept writes as a second cluster (split brain).");
     out.println();
+    NumberFloorOptions.explain(numbers, out);
   }
 }

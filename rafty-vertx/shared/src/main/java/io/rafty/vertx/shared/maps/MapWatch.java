@@ -77,7 +77,7 @@ public final class MapWatch implements Watch {
         access.later(RETRY_MILLIS, () -> pollAfter(number));
       } else if (answer.result().status() == Status.LOST) {
         end(new SharedDataException(Reason.WATCHER_LAGS, "some changes after revision " + revision
-          + " are no longer kept: use follow(), which then starts again from a fresh state"));
+          + " are no longer kept, or were lost in a restore: use follow(), which then starts again from a fresh state"));
       } else {
         deliver(answer.result());
         if (answer.result().changes().isEmpty() && polls == number) {

@@ -17,9 +17,14 @@ final class History {
   record Part(List<Change> changes, long through) {
   }
 
+  /** The revisions between these two were skipped by a restore or a recovery. Their changes are lost. */
+  record Gap(long after, long before) {
+  }
+
   private static final int MOST_MAPS = 1000;
 
   private final TreeMap<Long, Change> changes = new TreeMap<>();
+  private final List<Gap> gaps = new ArrayList<>();
   /**
    * By map, the oldest first: its latest change that was dropped. So a burst in one map ends no watch of another. This
    * is not replicated, since only this server's watchers depend on it.
@@ -37,6 +42,14 @@ final class History {
     while (changes.size() > Limits.CHANGES || bytes > Limits.CHANGE_BYTES) {
       dropOldest();
     }
+  }
+
+  void add(Gap gap) {
+    gaps.add(gap);
+  }
+
+  List<Gap> gaps() {
+    return List.copyOf(gaps);
   }
 
   /** Drops the changes that already existed at the previous call. */
@@ -82,9 +95,9 @@ final class History {
     droppedOfAll = revision;
   }
 
-  /** The changes of a map after a revision; empty if some of its changes since then were dropped. */
+  /** The changes of a map after a revision; empty if some of its changes since then were dropped or lost. */
   Optional<Part> after(long revision, String map, String prefix, long latest) {
-    if (revision < droppedOf.getOrDefault(map, droppedOfAll)) {
+    if (revision < droppedOf.getOrDefault(map, droppedOfAll) || isLost(revision)) {
       return Optional.empty();
     }
     List<Change> found = new ArrayList<>();
@@ -99,5 +112,9 @@ final class History {
       }
     }
     return Optional.of(new Part(found, Math.max(revision, latest)));
+  }
+
+  private boolean isLost(long revision) {
+    return !gaps.isEmpty() && gaps.stream().anyMatch(gap -> gap.after < revision && revision < gap.before);
   }
 }

@@ -158,7 +158,7 @@ public final class LongPolls implements CommonState.Observer {
     Optional.ofNullable(byClaim.get(claim)).ifPresent(this::wake);
   }
 
-  /** Called when a snapshot has replaced the state. */
+  /** Called when a snapshot has replaced the state, or revisions were skipped. */
   public void wakeAll() {
     polls.values().forEach(poll -> wake(poll.group));
   }

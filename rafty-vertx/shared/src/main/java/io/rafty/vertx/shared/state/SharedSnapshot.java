@@ -20,11 +20,13 @@ import java.util.function.ToLongFunction;
 
 /**
  * Writes and reads snapshots: a byte for the format; then parts, each with its length in 4 bytes and its kind in one;
- * at the end -1 and the number of parts. Servers with the same state and history write the same bytes.
+ * at the end -1 and the number of parts. Servers with the same state and history write the same bytes. Format 2
+ * is written only if there are parts of the kind {@link #GAP}.
  */
 public final class SharedSnapshot {
 
-  private static final byte FORMAT = 1;
+  private static final byte WITHOUT_GAPS = 1;
+  private static final byte FORMAT = 2;
   private static final int END = -1;
   private static final int FULL_BYTES = 64 << 10;
 
@@ -34,6 +36,7 @@ public final class SharedSnapshot {
   private static final byte CLAIM = 3;
   private static final byte ENTRY = 4;
   private static final byte CHANGE = 5;
+  private static final byte GAP = 6;
 
   private SharedSnapshot() {
   }
@@ -45,13 +48,15 @@ public final class SharedSnapshot {
    * @param withHistory false to write the recent changes as dropped
    */
   public static ChunkSource of(State state, WorkSlicer pace, boolean withHistory) {
-    Writer writer = new Writer(pace);
     long time = state.common().time();
     long revision = state.common().revision();
     History history = state.maps().history();
+    List<History.Gap> gaps = history.gaps();
+    Writer writer = new Writer(pace, gaps.isEmpty() ? WITHOUT_GAPS : FORMAT);
     long dropped = withHistory ? history.dropped() : history.latest();
     writer.add(HEAD, List.of(time), 1, head -> 0,
       (head, out) -> out.appendLong(head).appendLong(revision).appendLong(dropped));
+    writer.add(GAP, gaps, gaps.size(), gap -> 0, (gap, out) -> out.appendLong(gap.after()).appendLong(gap.before()));
     writer.add(LEASE, state.leases().all(), (lease, out) -> out.appendLong(lease.id()).appendLong(lease.ttl())
       .appendLong(lease.deadline()).appendLong(lease.released()));
     writer.add(COUNTER, state.counters(),
@@ -105,12 +110,14 @@ public final class SharedSnapshot {
   private static final class Writer implements ChunkSource {
 
     private final WorkSlicer pace;
+    private final byte format;
     private final Deque<Section<?>> sections = new ArrayDeque<>();
     private int parts;
     private boolean begun;
 
-    private Writer(WorkSlicer pace) {
+    private Writer(WorkSlicer pace, byte format) {
       this.pace = pace;
+      this.format = format;
     }
 
     private <T
@@ -132,7 +139,9 @@ public final class SharedSnapshot {
       Chunk chunk = new Chunk();
       if (!begun) {
         begun = true;
-        chunk.runs.add(out -> out.appendByte(FORMAT));
+        // a copy, because a chunk must not keep this writer in memory
+        byte first = format;
+        chunk.runs.add(out -> out.appendByte(first));
       }
       while (!sections.isEmpty() && chunk.size < FULL_BYTES) {
         sections.peek().moveTo(chunk);
@@ -193,8 +202,9 @@ public final class SharedSnapshot {
       int at = 0;
       if (!begun && bytes.length() > 0) {
         begun = true;
-        if (bytes.getByte(at++) != FORMAT) {
-          throw new IllegalArgumentException("its format is " + bytes.getByte(0) + " and should be " + FORMAT
+        byte format = bytes.getByte(at++);
+        if (format != WITHOUT_GAPS && format != FORMAT) {
+          throw new IllegalArgumentException("its format is " + format + " and should be 1 or " + FORMAT
             + ": start the server with the version that wrote it");
         }
       }
@@ -242,6 +252,7 @@ public final class SharedSnapshot {
         case CLAIM -> state.semaphores().add(Semaphores.Claim.read(in));
         case ENTRY -> state.maps().add(Entry.read(in));
         case CHANGE -> state.maps().history().add(Change.read(in));
+        case GAP -> state.maps().history().add(new History.Gap(in.number(), in.number()));
         default -> throw new IllegalArgumentException("there is no part with the number " + kind);
       }
       in.end();

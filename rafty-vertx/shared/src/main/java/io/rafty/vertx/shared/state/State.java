@@ -129,6 +129,12 @@ public final class State {
     return removeAll();
   }
 
+  /** Continues after a higher revision, because a lost cluster may have used those in between. */
+  public void skipRevisionsTo(long revision) {
+    maps.history().add(new History.Gap(common.revision(), revision));
+    common.raise(revision);
+  }
+
   private Future<Void> removeAll() {
     return pace.repeat(() -> removeOne() ? REMOVAL_UNITS : 0);
   }
