@@ -4,7 +4,7 @@
 # except for confirm, enabled, and a memory below the default. Any other omitted value returns to its default.
 
 # Required. An image like that of the starter project: it reads the RAFTY_* variables, serves the probes, runs as any
-# user, and contains sh, the core utilities, grep, sed, tar and rafty. The script "raise-ids" also needs curl.
+# user, and contains sh, the core utilities, grep, sed, tar and rafty.
 image: ""
 imagePullSecrets: []
 
@@ -63,7 +63,7 @@ backup:
 
 # With true, new pods mount their volumes but start no server, so that you can run "rafty restore" or "rafty recover".
 # maintenance: false
-# With true, the web Service refuses connections, so that you can raise the ids after a restore.
+# With true, the web Service refuses connections, for example while you check a restored cluster.
 # webClosed: false
 
 # A Job that runs "roll" after each installation, upgrade and rollback, which fails if the pods do not become ready.

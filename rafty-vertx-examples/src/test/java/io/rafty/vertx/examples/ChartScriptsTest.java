@@ -136,6 +136,7 @@ class ChartScriptsTest {
   private Shell.End inPods(String... command) throws IOException {
     Shell.standIn(bin, "rafty", """
       if [ "$1" = restore ]; then
+        [ "$8" != --next-id ] || echo "the next id is $9"
         [ -d "$2" ] || exec touch "$3/restored"
         for group in $(ls "$2"); do
           [ "$group" != unlucky.backup ] || exit 74
@@ -239,6 +240,15 @@ class ChartScriptsTest {
     assertEquals(List.of(second), names(volume.resolve("a-1")));
   }
 
+  @Test
+  void onlyAValidNextIdIsPassedOnToTheTool() throws IOException {
+    assertEquals(64, restoreFromHere("b", "--next-id many", "b").code());
+    assertEquals(List.of("1.log"), names(volume.resolve("a-0")));
+    Shell.End restored = inPods("kubernetes/chart/restore", "--next-id", "500", "a",
+      volume.resolve("my laptop/b").toString());
+    assertTrue(restored.code() == 0 && restored.printed().contains("the next id is 500"), restored::printed);
+  }
+
   /** Runs {@code restore} in a folder with these files. */
   private Shell.End restoreFromHere(String files, String option, String argument) throws IOException {
     fill("a-0", "1.log");
@@ -318,20 +328,6 @@ class ChartScriptsTest {
     List<String> steps = followTheManual("insecure=true").printed().lines()
       .map(line -> line.replaceFirst("helm .*insecure=", "")).toList();
     assertEquals(List.of("true", "roll warehouse", "false", "roll warehouse"), steps);
-  }
-
-  @Test
-  void theCommandThatRaisesIdsReachesNoOtherKindOfStateMachine() throws IOException {
-    Shell.standIn(bin, "kubectl", "shift 3; exec \"$@\"");
-    Shell.standIn(bin, "rafty", "echo \"$@\" >&2; exit 3");
-    Shell.standIn(bin, "curl", "touch \"$VOLUME/sent\"");
-    Shell.End end = Shell.run(bin, Map.of("VOLUME", volume.toString(), "TMPDIR", bin.toString(),
-      "RAFTY_ADDRESS", "localhost:1", "RAFTY_CLIENT_PORT", "2"),
-      List.of("kubernetes/chart/raise-ids", "a", "5", "east", "stock"));
-    assertEquals(1, end.code());
-    assertTrue(end.printed().startsWith("consumers --timeout 60s --group=east --machine=stock\nNo id was raised"),
-      end::printed);
-    assertEquals(List.of(), names(volume));
   }
 
   /** Downloads from the folder "claim" to the folder "site". The file "job" exists while the reading job does. */

@@ -64,7 +64,7 @@ class KubernetesTrial {
     """;
 
   /** The blocks of commands in the section "Restore a backup", in their order. */
-  private enum RestoreStep { STOP, REINSTALL, FROM_THIS_MACHINE, FROM_THE_CLAIM, START, RAISE_IDS }
+  private enum RestoreStep { STOP, REINSTALL, FROM_THIS_MACHINE, FROM_THE_CLAIM, START }
 
   private static final Pattern BLOCK = Pattern.compile("(?sm)^\\[source,shell]\n----\n(.*?)\n----$");
 
@@ -152,7 +152,7 @@ class KubernetesTrial {
 
     restore(RestoreStep.STOP, RestoreStep.FROM_THE_CLAIM);
     int stopped = writer.writes().size();
-    startAndRaiseIds();
+    startAndCheckIds();
 
     all = writer.afterNewWrites();
     writer.assertStock(beforeBackup, 1);
@@ -172,7 +172,7 @@ class KubernetesTrial {
     namespace.create();
     namespace.run(newSecret());
     restore(RestoreStep.REINSTALL, RestoreStep.FROM_THIS_MACHINE);
-    startAndRaiseIds();
+    startAndCheckIds();
 
     PodWriter.idle(namespace).assertStock(beforeBackup, 1);
     System.out.println("Restore a downloaded backup: checked " + beforeBackup.size() + " writes");
@@ -186,13 +186,12 @@ class KubernetesTrial {
     }
   }
 
-  private void startAndRaiseIds() throws IOException, InterruptedException {
+  private void startAndCheckIds() throws IOException, InterruptedException {
     String hold = "kubectl exec $NAME-0 -- curl -fsS -m 10 -X POST $NAME-web:8080/holds/screws/1/600";
     restore(RestoreStep.START);
     assertHealthy(3);
-    assertEquals("closed\n", namespace.run(hold + " || echo closed"));
-    restore(RestoreStep.RAISE_IDS);
-    assertEquals("1000000001", namespace.run(hold + " --retry 10 --retry-connrefused -H 'Idempotency-Key: h'"));
+    String id = namespace.run(hold + " --retry 10 --retry-connrefused -H 'Idempotency-Key: h'");
+    assertEquals(16, id.length(), id);
   }
 
   @Test

@@ -38,9 +38,10 @@ class UpgradesPageTest {
     Map.entry("an entry of `Service.create`", List.of("session/TransactionEntry")),
     Map.entry("the record of a periodic job", List.of("shared/jobs/JobRecordFormat")),
     Map.entry("a folder in a snapshot", List.of("folders/FolderSnapshotFormat")),
-    Map.entry("commands, results and snapshots of the key-value machine and of shared data",
-      List.of("kv/KvCommand", "kv/KvResult", "kv/KvSnapshot", "shared/format/Command",
-        "shared/format/SharedReply", "shared/state/SharedSnapshot")));
+    Map.entry("snapshots of the key-value machine and of shared data",
+      List.of("kv/KvSnapshot", "shared/state/SharedSnapshot")),
+    Map.entry("commands and results of the key-value machine and of shared data",
+      List.of("kv/KvCommand", "kv/KvResult", "shared/format/Command", "shared/format/SharedReply")));
 
   private static String upTo(String newest) {
     return IntStream.rangeClosed(1, Integer.parseInt(newest)).mapToObj(Integer::toString)

@@ -28,7 +28,10 @@ record Shards<E>(List<ServiceNode<E>> all) {
   /** Tells a service which shard it is. */
   record Shard(int number, int count) {
 
-    /** Returns an id that is unique among all shards, and that {@link Shards#ofId} maps to this shard. */
+    /**
+     * Returns an id that is unique among all shards, and that {@link Shards#ofId} maps to this shard. With more than
+     * four shards, the ids after a restore are too large for JavaScript, unless the restore has {@code --next-id}.
+     */
     long newId(Step<?> step) {
       return Math.addExact(Math.multiplyExact(step.newId(), count), number);
     }

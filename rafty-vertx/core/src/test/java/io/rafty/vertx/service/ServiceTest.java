@@ -167,7 +167,7 @@ class ServiceTest {
 
   @Test
   void aSnapshotOfANewerFormatIsRefused() {
-    Buffer newer = Buffer.buffer(SNAPSHOT.replace("\"format\":3", "\"format\":6"));
+    Buffer newer = Buffer.buffer(SNAPSHOT.replace("\"format\":3", "\"format\":7"));
     assertTrue(machine.restore(3, ChunkSource.of(newer)).cause().getMessage().contains("upgrade"));
   }
 

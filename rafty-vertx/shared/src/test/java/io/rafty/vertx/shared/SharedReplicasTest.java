@@ -135,7 +135,7 @@ class SharedReplicasTest {
       assertEquals(0, other.ask(new Query.Count("counter")).result().number());
     }
     assertTrue(new Shared().machine.restore(1, Shared.cut(whole.copy().appendByte((byte) 0), 1)).failed());
-    assertTrue(new Shared().machine.restore(1, Shared.cut(whole.copy().setByte(0, (byte) 2), 1)).failed());
+    assertTrue(new Shared().machine.restore(1, Shared.cut(whole.copy().setByte(0, (byte) 3), 1)).failed());
   }
 
   private static Shared sample() {

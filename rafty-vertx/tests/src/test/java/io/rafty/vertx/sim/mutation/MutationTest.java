@@ -23,7 +23,8 @@ class MutationTest {
       TurnoverMutations.all(), FieldMutations.all(), SlowLinkMutations.all(), GroupMutations.all(),
       PlacementMutations.all(), ServiceMutations.all(),
       FieldRunMutations.all(), TransportMutations.all(), AdviceMutations.all(), LoadMutations.all(),
-      FloodMutations.all(), IndexMutations.all(), DivergenceMutations.all(), KeyMutations.all())
+      FloodMutations.all(), IndexMutations.all(), DivergenceMutations.all(), KeyMutations.all(),
+      RestoreMutations.all())
       .flatMap(List::stream).toList());
 
   @Test

@@ -28,7 +28,8 @@ final class ServiceMutations {
         "return clusterTime.of(clock, machine.time());", "return clusterTime.of(clock, machine.time() + 100);",
         ServiceRun.DEADLINES).by(ServiceRun::run),
       edit("A paused reader loses an event", "Changes", "node/changes/EventReadStream",
-        "left - 1) == 0) {", "left - 1) == 0) { page.next(); after++;", ServiceRun.EVENTS).by(ServiceRun::run),
+        "left - 1) == 0) {", "left - 1) == 0) { page.next(); after = nextNumber++;", ServiceRun.EVENTS)
+        .by(ServiceRun::run),
       edit("A server that is behind takes its reader for lost", "Changes", "node/changes/WaitingEventReaders",
         "group.ahead ? confirmed :", "group.ahead ? true :", ServiceRun.EVENTS).by(ServiceRun::run),
       Mutation.edits("Transactions have counted ids, and a leader does not wait for earlier entries", "Transactions",
