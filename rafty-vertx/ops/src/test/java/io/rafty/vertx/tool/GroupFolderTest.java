@@ -140,7 +140,7 @@ class GroupFolderTest {
     Program.run("recover", killed, "--offline", "--survivors", survivor, "--accept-data-loss", "--reason", "fire")
       .ends(ExitCode.OK);
     Log alone = FileLog.create(FolderDisk.of(killed), 4096);
-    assertEquals(COMMANDS + 1, alone.open().eventually(alone::close).await().lastIndex());
+    assertEquals(COMMANDS + 2, alone.open().eventually(alone::close).await().lastIndex());
   }
 
   @Test

@@ -58,7 +58,7 @@ class NumberFloorOptionsTest {
   }
 
   private static JsonObject lastCommand(Path folder) {
-    JsonArray entries = new JsonArray(Program.run("log", folder, "--json").ends(ExitCode.OK).out());
+    JsonArray entries = Program.run("log", folder, "--json").ends(ExitCode.OK).json().getJsonArray("entries");
     return entries.getJsonObject(entries.size() - 1).getJsonObject("command");
   }
 

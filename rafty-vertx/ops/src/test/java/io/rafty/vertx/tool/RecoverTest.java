@@ -165,7 +165,7 @@ class RecoverTest {
     assertEquals("new4:8080", line.getJsonObject("after").getJsonArray("members").getJsonObject(0)
       .getString("address"));
     assertEquals("recovered", new JsonObject(lines.get(1)).getString("event"));
-    assertEquals("4=new4:8080@7:101", name(folder));
+    assertEquals("4=new4:8080@7:102", name(folder));
   }
 
   @Test
@@ -235,7 +235,7 @@ class RecoverTest {
     Folders.compact(folder, 100);
     assertEquals("4=host4:8080@6:100", name(folder));
     recoverNow(folder, name(folder)).ends(ExitCode.OK);
-    assertEquals("4=host4:8080@7:101", name(folder));
+    assertEquals("4=host4:8080@7:102", name(folder));
     Program.run("verify", folder).ends(ExitCode.OK);
   }
 
@@ -247,7 +247,7 @@ class RecoverTest {
     Program.run("verify", folder).ends(ExitCode.REPAIRABLE);
     assertEquals("4=host4:8080@6:100", name(folder));
     recoverNow(folder, name(folder)).ends(ExitCode.OK);
-    assertEquals("4=host4:8080@7:101", name(folder));
+    assertEquals("4=host4:8080@7:102", name(folder));
     Program.run("verify", folder).ends(ExitCode.OK);
   }
 }

@@ -42,7 +42,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -372,7 +371,7 @@ class RestoredNumbersTest {
     stop();
     folder = temp.resolve("restored");
     rafty("restore", backup.file, folder, "--id", "a", "--address", "127.0.0.1:" + port);
-    long floorIndex = new JsonArray(rafty("log", folder, "--json").out()).getJsonObject(0).getLong("index");
+    long floorIndex = rafty("log", folder, "--json").json().getLong("lastIndex");
     StateMachine database = new StateMachine() {
 
       @Override

@@ -107,7 +107,7 @@ final class SharedMutations {
         "if (kind == Kind.REMOVED) addChange(kind, entry, common.next(), Optional.empty());", "watching",
         "discovery"),
       seen("Watchers do not hear of what a snapshot has brought", "Watches", "SharedStateMachine",
-        "polls.wakeAll();", "polls.begin(state);\n      polls.wakeAll();", "watching",
+        "polls.wakeAll();\n      return", "polls.begin(state);\n      polls.wakeAll();\n      return", "watching",
         "discovery", "time to live").by(from(5)));
   }
 
