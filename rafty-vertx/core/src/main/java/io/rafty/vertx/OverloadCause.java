@@ -28,6 +28,8 @@ public final class OverloadCause {
   public static final String CONFLICT = "conflict";
   /** A handler takes a snapshot of another service of its node, while the node is taking its own snapshot. */
   public static final String OTHER_SERVICE = "other-service";
+  /** A later command of the same node or client has gone ahead. A retry would take effect after that command. */
+  public static final String OVERTAKEN = "overtaken";
 
   private OverloadCause() {
   }

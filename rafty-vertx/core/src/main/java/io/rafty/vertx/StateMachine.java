@@ -129,8 +129,9 @@ public interface StateMachine {
   /**
    * Whether a command is so urgent that a node accepts it above the limits {@link RaftOptions#getMaxPendingRequests()}
    * and {@link RaftOptions#getMaxPendingBytes()}, because it renews or releases a lock, for example. Such a command may
-   * have 1,024 bytes at most, and a node accepts at most 1,024 of them at a time. Called on the node's context, only
-   * for commands that would be rejected otherwise. By default no command is urgent.
+   * have 1,024 bytes at most, and a node accepts at most 1,024 of them at a time. It has no order with the other
+   * commands of its sender. Called on the node's context for most commands of that size, so it should be quick. By
+   * default no command is urgent.
    */
   default boolean isUrgent(Buffer command) {
     return false;

@@ -1,5 +1,6 @@
 package io.rafty.vertx.client;
 
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
@@ -31,18 +32,23 @@ final class Call {
   /** A request of more bytes may take long on a slow link, especially beside others. */
   private static final int LARGE = 64 << 10;
 
+  /** How long a response may take before the client suspects that the leader waits for a command that has ended. */
+  private static final long GAP_MILLIS = 100;
+
+  private static final long NO_INDEX = -1;
+
   private final ClientCore core;
   private final ClientRequest message;
   private final long timeout;
   private final long deadline;
   private final Consumer<Future<Buffer>> then;
   private final Chain.Place<Call> place;
-  private final Optional<ClientSessions.Number> number;
+  private final Optional<ClientSession.Number> number;
   private Map<Server, String> errors = Map.of();
   /** The servers at which attempts have failed, until all have had their turn. */
   private Set<Server> tried = Set.of();
   private boolean askingStatus;
-  private long since;
+  private long since = NO_INDEX;
   private Optional<RejectedException> latest = Optional.empty();
   private Optional<Server> current = Optional.empty();
   private Optional<Transport.Attempt> attempt = Optional.empty();
@@ -67,9 +73,13 @@ final class Call {
     this.timeout = timeout;
     this.deadline = now + timeout;
     this.then = then;
-    this.number = message.isCommand() && message.key().isEmpty() ? Optional.of(core.sessions().take())
+    this.number = message.isCommand() && message.key().isEmpty() ? Optional.of(session().take(this))
       : Optional.empty();
     this.place = core.enter(this);
+  }
+
+  private ClientSession session() {
+    return core.session(message.machine());
   }
 
   /**
@@ -120,13 +130,48 @@ final class Call {
     attempt(core.now());
   }
 
-  /** Tries the next server, or waits until one may be tried. */
   private void attempt(long now) {
+    if (number.isPresent()) {
+      session().send(number.get(), now);
+    } else {
+      send(now);
+    }
+  }
+
+  /** True if the command has only been waiting for earlier commands so far. */
+  boolean isUntried() {
+    return since == NO_INDEX && failures == 0;
+  }
+
+  /** The command has waited for an earlier one, which has ended. */
+  void attemptSoon() {
+    timer.cancel();
+    timer = core.schedule(1, this::attempt);
+  }
+
+  /**
+   * Tells the leader that it need not wait for the preceding command, by sending this one again, unless the response
+   * comes first. A large command may still be on its way.
+   */
+  void repeatSoon() {
+    if (attempt.isPresent() && changing() && !isLarge()) {
+      timer.cancel();
+      timer = core.schedule(GAP_MILLIS, () -> {
+        giveUpAttempt();
+        attempt();
+      });
+    }
+  }
+
+  /** Tries the next server, or waits until one may be tried. */
+  void send(long now) {
+    timer.cancel();
     if (message.isStatus() && core.cluster().isFresh(true, now)) {
       end(Future.succeededFuture(Buffer.buffer().appendLong(core.cluster().applied())));
       return;
     }
-    Optional<Server> chosen = core.servers().choose(message.anyServer(), now, tried);
+    Optional<Server> chosen = number.isPresent() ? core.servers().choose(session().usualServer(), now, tried)
+      : core.servers().choose(message.anyServer(), now, tried);
     if (chosen.isEmpty()) {
       waitFor(core.servers().nextFree(message.anyServer(), now) + core.jitter(1));
       return;
@@ -141,7 +186,7 @@ final class Call {
     sent = false;
     attemptDeadline = now + core.attemptTimeout();
     watch();
-    ClientRequest next = askingStatus ? ClientRequest.status() : addressed();
+    ClientRequest next = askingStatus ? ClientRequest.status() : addressed(server);
     attempt = Optional.of(core.transport().send(server, next, this::sending, reply -> {
       attemptOver();
       if (askingStatus) {
@@ -195,15 +240,21 @@ final class Call {
   }
 
   /** The request with its headers. While no attempt can have had an effect, each names the newest applied index. */
-  private ClientRequest addressed() {
-    if (!uncertain) {
+  private ClientRequest addressed(Server server) {
+    if (!uncertain && (since == NO_INDEX || !mayBeOvertaken())) {
       since = core.cluster().applied();
     }
     ClientRequest to = message.to(core.cluster().clusterId());
     if (number.isPresent()) {
-      return to.numbered(number.get(), core.sessions().lowest(number.get()), since);
+      ClientSession session = session();
+      session.sent(number.get(), server);
+      return to.numbered(session.name(), number.get().value(), session.lowest(), since);
     }
     return message.isCommand() && !message.hasSince() ? to.since(since) : to;
+  }
+
+  private boolean mayBeOvertaken() {
+    return number.isPresent() && session().mayBeOvertaken(number.get());
   }
 
   private boolean changing() {
@@ -264,13 +315,24 @@ final class Call {
     note(server, failed.failure().getMessage());
     uncertain |= !failed.notApplied() && changing();
     Reason reason = failed.failure() instanceof RejectedException rejected ? rejected.reason() : Reason.NONE;
+    boolean expired = reason == Reason.KEY_EXPIRED;
+    if (number.isPresent() && !uncertain) {
+      session().hasNoEffect(number.get());
+    }
+    if (isOvertaken(failed) || (expired && number.isPresent() && session().isOvertaken(number.get()))) {
+      overtaken();
+      return;
+    }
     if (failed.failure() instanceof RejectedException rejected) {
       latest = Optional.of(rejected);
     }
-    boolean expired = reason == Reason.KEY_EXPIRED;
     if (failed.permanent() || expired && (uncertain || message.hasSince())) {
       end(Future.failedFuture(uncertain ? unknown("may have been applied, and cannot safely be sent again")
         : failed.failure()));
+      return;
+    }
+    if (expired && mayBeOvertaken()) {
+      waitFor(core.jitter(++failures));
       return;
     }
     if (expired && core.cluster().applied() > since) {
@@ -291,6 +353,20 @@ final class Call {
     }
   }
 
+  private static boolean isOvertaken(Failed failed) {
+    return failed.failure() instanceof RejectedException rejected
+      && rejected.overloadCause().equals(OverloadCause.OVERTAKEN);
+  }
+
+  /** Ends the command with the cause for which it was left behind, if there is one. */
+  private void overtaken() {
+    String what = "cannot be retried, because a later command of this client has overtaken it";
+    latest = latest.filter(before -> before.reason() == Reason.OVERLOADED)
+      .or(() -> Optional.of(RejectedException.overloaded(OverloadCause.OVERTAKEN, what)));
+    end(Future.failedFuture(uncertain ? unknown("may have been applied, and " + what)
+      : rejected(Reason.OVERLOADED, what)));
+  }
+
   private void note(Server server, String what) {
     errors = new LinkedHashMap<>(errors);
     errors.remove(server);
@@ -305,10 +381,18 @@ final class Call {
       giveUp();
     } else {
       timer = core.schedule(Math.max(1, delay), this::attempt);
+      // a cause such as an upgrade concerns only some commands, and may last
+      if (number.isPresent() && latest.filter(why -> why.reason() == Reason.OVERLOADED && !why.isCausedByLoad())
+        .isEmpty()) {
+        session().holdFrom(number.get(), latest);
+      }
     }
   }
 
   private void giveUp() {
+    if (number.isPresent() && isUntried() && errors.isEmpty()) {
+      latest = session().lastRejection();
+    }
     end(Future.failedFuture(uncertain
       ? unknown("may have been applied, but no response arrived within " + timeout + " ms")
       : rejected(latest.map(RejectedException::reason).orElse(message.isCommand() ? Reason.NO_LEADER
@@ -341,7 +425,12 @@ final class Call {
     if (!over) {
       over = true;
       timer.cancel();
-      number.ifPresent(core.sessions()::over);
+      if (number.isPresent()) {
+        Throwable failure = result.cause();
+        boolean rejected = failure instanceof RejectedException;
+        session().over(number.get(), !rejected, failure instanceof UnknownOutcomeException
+          || (rejected && !((RejectedException) failure).overloadCause().equals(OverloadCause.QUOTA)));
+      }
       place.leave();
       then.accept(result);
       core.ended();

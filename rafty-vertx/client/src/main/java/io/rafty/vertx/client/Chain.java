@@ -2,6 +2,7 @@ package io.rafty.vertx.client;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Values in the order in which they were added. Any of them can be removed without a search or a hash. */
 final class Chain<T> {
@@ -44,6 +45,11 @@ final class Chain<T> {
   /** The oldest value; there must be one. */
   T first() {
     return ends.after.value;
+  }
+
+  /** The value that was added after that place. */
+  Optional<T> after(Place<T> place) {
+    return Optional.ofNullable(place.after.value);
   }
 
   /** A copy, so that values can come and go while it is read. */

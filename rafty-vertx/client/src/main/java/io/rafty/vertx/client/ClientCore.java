@@ -12,6 +12,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -25,7 +27,9 @@ final class ClientCore {
   private final Backoff backoff;
   private final ServerList servers;
   private final KnownCluster cluster;
-  private final ClientSessions sessions;
+  private final String id;
+  /** By state machine, because the commands for different state machines do not wait for each other. */
+  private final Map<String, ClientSession> sessions = new HashMap<>();
   private final Chain<Call> open = new Chain<>();
   /** The one timer for the timeouts of all calls. Most calls end in time, so it is not moved for each. */
   private Env.Timer alarm = () -> { };
@@ -53,7 +57,8 @@ final class ClientCore {
     this.servers = new ServerList(options.getServers().stream().map(server -> address(server, options.getGroup()))
       .toList(), options.isDiscovery(), backoff, env.random().nextInt());
     this.cluster = new KnownCluster(options.getClusterId(), options.getRefreshInterval());
-    this.sessions = new ClientSessions(secret);
+    this.id = Long.toUnsignedString(secret.nextLong(), Character.MAX_RADIX)
+      + Long.toUnsignedString(secret.nextLong(), Character.MAX_RADIX) + "-";
   }
 
   private static PeerAddress address(String server, String group) {
@@ -203,9 +208,12 @@ final class ClientCore {
     return servers;
   }
 
-  /** The numbers of commands that have no key. */
-  ClientSessions sessions() {
-    return sessions;
+  /** The session of the commands for that state machine that have no key. */
+  ClientSession session(String machine) {
+    if (!sessions.containsKey(machine)) {
+      sessions.put(machine, new ClientSession(id + (sessions.size() + 1)));
+    }
+    return sessions.get(machine);
   }
 
   Transport transport() {

@@ -65,9 +65,9 @@ record ClientRequest(Kind kind, long maxAge, String machine, String cluster, Str
   }
 
   /** This command with its number, and an index that was applied before the number was first used. */
-  ClientRequest numbered(ClientSessions.Number number, long lowest, long since) {
-    return new ClientRequest(kind, maxAge, machine, cluster, number.session(),
-      new RouteRequest("", number.value(), lowest, since, body()));
+  ClientRequest numbered(String inSession, long number, long lowest, long since) {
+    return new ClientRequest(kind, maxAge, machine, cluster, inSession,
+      new RouteRequest("", number, lowest, since, body()));
   }
 
   /** This command with its key, and an index that was applied before the key was first used. */

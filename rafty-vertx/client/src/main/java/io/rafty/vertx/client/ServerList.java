@@ -71,6 +71,12 @@ final class ServerList {
       .or(() -> choose(anyServer, server -> server.free(now)));
   }
 
+  /** Like {@link #choose} for a command, but stays with the {@code usual} server while no leader is known. */
+  Optional<Server> choose(Optional<Server> usual, long now, Set<Server> tried) {
+    return leader.isEmpty() && usual.isPresent() && usual.get().free(now) && !usual.get().foreign() ? usual
+      : choose(false, now, tried);
+  }
+
   /** The server to ask for {@code /status}: each in turn, including those of another cluster or of none yet. */
   Optional<Server> forStatus(long now) {
     return choose(true, server -> server.free(now));

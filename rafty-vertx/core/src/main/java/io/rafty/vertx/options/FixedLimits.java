@@ -15,6 +15,9 @@ public final class FixedLimits {
   /** The difference between a command's number and the lowest pending number of its session must be less than this. */
   public static final int SESSION_WINDOW = 1 << 16;
 
+  /** A client asks the leader to keep the order of its commands by beginning the name of its session with this. */
+  public static final String ORDERED_SESSION = "ordered:";
+
   /** How many urgent requests a node admits beyond {@code maxPendingRequests}. Connections leave room for them. */
   public static final int URGENT_REQUESTS = 1024;
 

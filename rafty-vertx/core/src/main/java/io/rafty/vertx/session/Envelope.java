@@ -51,6 +51,13 @@ public final class Envelope implements EntryPayload {
   private static final long FINAL_KEY = 1;
   private static final long KEY_UNTIL_SCOPED = 2;
 
+  /**
+   * The same for a numbered command whose order the leader must keep. The lowest 16 bits of the time then say how far
+   * the predecessor is below the number.
+   */
+  private static final long ORDERED = 1L << 47;
+  private static final long RETRIED_UNDER_LOAD = 1L << 46;
+
   /** U+FFFD in UTF-8. */
   private static final int REPLACEMENT_CHARACTER = 0xEFBFBD;
 
@@ -166,6 +173,37 @@ public final class Envelope implements EntryPayload {
     return this;
   }
 
+  /**
+   * Asks the leader not to append this numbered command after one with a higher number.
+   *
+   * @param predecessor      the highest number below this one that the sender may still send; 0 if there is none
+   * @param retriedUnderLoad true if the sender retries a command that is rejected because of the load
+   */
+  public Envelope ordered(long predecessor, boolean retriedUnderLoad) {
+    return stamp(ORDERED | (retriedUnderLoad ? RETRIED_UNDER_LOAD : 0) | (predecessor == 0 ? 0 : number - predecessor));
+  }
+
+  /** Undoes {@link #ordered}. */
+  public void unordered() {
+    time = 0;
+  }
+
+  /** True after {@link #ordered}, until the leader stamps the envelope. */
+  public boolean isOrdered() {
+    return kind == NUMBERED && (time & ORDERED) != 0;
+  }
+
+  /** The value that was given to {@link #ordered}. */
+  public long predecessor() {
+    int distance = (int) (time & 0xFFFF);
+    return distance == 0 ? 0 : number - distance;
+  }
+
+  /** The value that was given to {@link #ordered}. */
+  public boolean isRetriedUnderLoad() {
+    return (time & RETRIED_UNDER_LOAD) != 0;
+  }
+
   /** The name of the state machine for which the command is; empty for the one without a name. */
   public String machine() {
     return address.length == 0 ? "" : new String(address, 1, address.length - 1, StandardCharsets.UTF_8);
@@ -212,6 +250,11 @@ public final class Envelope implements EntryPayload {
     return number;
   }
 
+  /** The sender will send no command below this number again. */
+  public long lowest() {
+    return number - Short.toUnsignedInt(aboveLowest);
+  }
+
   /** An entry that was applied before the command was first sent. */
   public long since() {
     return since;
@@ -232,8 +275,7 @@ public final class Envelope implements EntryPayload {
 
   /** An envelope of the same identity with other content, for the state machine of that writer. */
   Envelope replacedBy(Writer writer, Buffer content) {
-    return new Envelope(kind, writer.address, session, number, number - Short.toUnsignedInt(aboveLowest), since,
-      timeout, content);
+    return new Envelope(kind, writer.address, session, number, lowest(), since, timeout, content).stamp(time);
   }
 
   @Override

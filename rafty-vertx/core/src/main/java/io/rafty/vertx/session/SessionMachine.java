@@ -13,7 +13,6 @@ import io.rafty.vertx.entries.EntryPayload;
 import io.rafty.vertx.entries.LogEntryEncoder;
 import io.rafty.vertx.memory.HeapShare;
 import io.rafty.vertx.message.JoinRequest;
-import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.EntryType;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -375,9 +374,26 @@ public final class SessionMachine implements StateMachine {
     return TableSnapshot.isPossible(begun, all);
   }
 
+  /** True if the session table would now keep that command from the state machine. Changes nothing. */
+  public boolean isDuplicate(Envelope command) {
+    Optional<Session> known = table.peek(command.session());
+    return (known.isPresent() ? known.get().answer(command.number()).isPresent() : table.hasDigestOf(command))
+      || command.since() < (known.isPresent() ? known.get().floor() : table.forgotten());
+  }
+
+  /** The highest number that was applied or given up in that session; 0 if it is unknown. Changes nothing. */
+  public long highestNumber(SessionId session) {
+    return table.peek(session).map(known -> known.end() - 1).orElse(0L);
+  }
+
   /** Whether a command for the state machine {@code name} is urgent. One that cannot be read must not stop the node. */
   public boolean isUrgent(String name, Buffer command) {
-    return ExceptionSafeCalls.value(() -> machines.named(name).isUrgent(command), false);
+    // called for most commands, so it allocates no lambda
+    try {
+      return machines.named(name).isUrgent(command);
+    } catch (Throwable unreadable) {
+      return false;
+    }
   }
 
   /** Whether the command in an envelope is urgent. */

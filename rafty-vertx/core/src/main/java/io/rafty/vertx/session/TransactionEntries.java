@@ -35,10 +35,7 @@ public final class TransactionEntries {
    * prediction is safe: it only turns entries into no-ops.
    */
   public boolean isDuplicate(Envelope command) {
-    Optional<Session> known = sessions.sessions().peek(command.session());
-    return (known.isPresent() ? known.get().answer(command.number()).isPresent()
-      : sessions.sessions().hasDigestOf(command))
-      || command.since() < (known.isPresent() ? known.get().floor() : sessions.sessions().forgotten());
+    return sessions.isDuplicate(command);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.memory.HeapShare;
+import io.rafty.vertx.message.ClientCommand;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.ApplyStopwatch;
@@ -53,6 +54,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   private final PendingReplies replies;
   private final Peers peers;
   private final LogBacklog logBacklog;
+  private final CommandSequencer sequencer;
   private final CommandBatcher batcher;
   private final Proposals proposals;
   private final LeaderAppendBatch batch;
@@ -87,7 +89,8 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
       new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
     this.logBacklog = new LogBacklog(options, stopwatch);
     this.batcher = new CommandBatcher(busyLeaders, options, new GroupCommitDelay(context.env()));
-    this.batch = new LeaderAppendBatch(context, core, limits, logBacklog, proposals, quota);
+    this.sequencer = new CommandSequencer(context, core, this::addToBatch);
+    this.batch = new LeaderAppendBatch(context, core, limits, logBacklog, proposals, quota, sequencer);
     this.transactions = new UncommittedTransactions(context, core);
     this.queue = new AdmissionQueue(context, core, batch, transactions);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
@@ -99,6 +102,23 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     refuseIfRetired();
     refuseWithoutMachine(name);
     limits.admit(name, command);
+    return tableOf(name);
+  }
+
+  /** Takes the command of a client to the leader, or rejects it. */
+  public void request(long now, long deadline, String name, ClientCommand command, Completable<Buffer> caller) {
+    refuseIfRetired();
+    refuseWithoutMachine(name);
+    try {
+      limits.admit(name, command.command());
+    } catch (RejectedException rejection) {
+      tableOf(name).orderedEnvelopeOf(command).ifPresent(envelope -> sequencer.rejected(now, envelope, rejection));
+      throw rejection;
+    }
+    tableOf(name).request(now, deadline, command, caller);
+  }
+
+  private RequestTable tableOf(String name) {
     RequestTable known = tables.get(name);
     return known != null ? known
       : tables.computeIfAbsent(name, added -> new RequestTable(name, context, limits, this));
@@ -150,10 +170,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     if (request.kind() == Kind.COMMAND) {
       Envelope envelope = Envelope.read(body).orElseThrow(() -> new RejectedException(Reason.MALFORMED,
         "a forwarded command cannot be read: run the same version on all servers of the cluster", core.leaderId()));
-      if (!context.machines().canApply(envelope.machine()) && !MigratedCommand.isOnlyTime(envelope)) {
-        throw unknownMachine(envelope.machine());
-      }
-      limits.admit(envelope, body);
+      admitForwarded(now, envelope, body);
       gather(now, deadline, envelope, request.hops(),
         (answer, failure) -> outcome.complete(failure == null ? answer.toBuffer() : null, failure));
     } else {
@@ -168,6 +185,18 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
       limits.leave(load, body, deadline, over.cause());
       limits.countReadIndexes(-readIndex);
     });
+  }
+
+  private void admitForwarded(long now, Envelope envelope, Buffer body) {
+    if (!context.machines().canApply(envelope.machine()) && !MigratedCommand.isOnlyTime(envelope)) {
+      throw unknownMachine(envelope.machine());
+    }
+    try {
+      limits.admit(envelope, body);
+    } catch (RejectedException rejection) {
+      sequencer.rejected(now, envelope, rejection);
+      throw rejection;
+    }
   }
 
   /** Carries out a command that this node has created itself. Such a command is not retried. */
@@ -189,7 +218,11 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
       forward(command, hops, handler);
       return;
     }
-    batcher.hold(now, new CommandBatcher.Command(command, hops, deadline, handler), open() + 1);
+    sequencer.arrive(now, new CommandBatcher.Command(command, hops, deadline, handler));
+  }
+
+  private void addToBatch(long now, CommandBatcher.Command command) {
+    batcher.hold(now, command, open() + 1);
     wakeWhenDue(now);
   }
 
@@ -319,8 +352,8 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   }
 
   @Override
-  public boolean isUrgent(Envelope command) {
-    return machine.isUrgent(command);
+  public boolean isUrgent(String name, Buffer command) {
+    return machine.isUrgent(name, command);
   }
 
   @Override
@@ -344,9 +377,9 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     return !core.isLeader() && limits.open() > 0;
   }
 
-  /** The number of commands that are batched, queued, or waiting in the log. */
+  /** The number of commands that are early, batched, queued, or waiting in the log. */
   public int open() {
-    return batcher.size() + queue.size() + proposals.size();
+    return sequencer.size() + batcher.size() + queue.size() + proposals.size();
   }
 
   /** The commands that wait for their entries to be applied. */
@@ -356,7 +389,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
 
   /** Schedules a turn if queued commands can now enter the log, for example because entries were applied. */
   public void wakeIfQueueIsDue() {
-    if (queue.size() > 0 && queue.isDue(context.now())) {
+    if (sequencer.isDue() || (queue.size() > 0 && queue.isDue(context.now()))) {
       context.wakeForEntries();
     }
   }
@@ -364,6 +397,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   @Override
   public void beforeTurn() {
     logBacklog.committed(context.env(), core.appliedState().commitIndex());
+    sequencer.beforeTurn();
     batcher.busy(core.uncommittedBytes() > 0);
     if (batcher.size() > 0 || queue.size() > 0) {
       long now = context.now();
@@ -400,18 +434,20 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
 
   @Override
   public long deadline() {
-    return Math.min(proposals.deadline(), queue.deadline());
+    return Math.min(proposals.deadline(), Math.min(sequencer.deadline(), queue.deadline()));
   }
 
   @Override
   public void tick(long now) {
     proposals.expire(now);
+    sequencer.tick(now);
     limits.tick(now);
   }
 
   @Override
   public void abandon(String why) {
     allTables().forEach(table -> table.abandon(why));
+    sequencer.abandon(why);
     batcher.busy(false);
     Stream.concat(queue.removeAll().stream(), batcher.release(0).stream())
       .forEach(held -> held.handler().fail(new RejectedException(Reason.STOPPED, why)));

@@ -33,6 +33,7 @@ public final class LeaderAppendBatch {
   private final BulkWork work;
   private final Proposals proposals;
   private final StateQuota quota;
+  private final CommandSequencer sequencer;
   private BooleanSupplier postponed = () -> false;
   private Function<Envelope, Optional<Answer>> unscopedKeyCheck = any -> Optional.empty();
   private List<Envelope> admitted = List.of();
@@ -47,7 +48,7 @@ public final class LeaderAppendBatch {
   private long waiting;
 
   LeaderAppendBatch(NodeContext context, RaftCore core, RequestLimits limits, LogBacklog logBacklog,
-                    Proposals proposals, StateQuota quota) {
+                    Proposals proposals, StateQuota quota, CommandSequencer sequencer) {
     this.context = context;
     this.machine = context.machine();
     this.core = core;
@@ -56,6 +57,7 @@ public final class LeaderAppendBatch {
     this.work = new BulkWork(context.env());
     this.proposals = proposals;
     this.quota = quota;
+    this.sequencer = sequencer;
   }
 
   void postponeWhile(BooleanSupplier starting) {
@@ -115,6 +117,7 @@ public final class LeaderAppendBatch {
     try {
       // check the limits first, so that a command is not decoded only to be rejected
       core.admit();
+      sequencer.check(envelope);
       limits.admitEntry(envelope, waiting);
       quota.admit(envelope);
       Optional<Answer> refusal = refusal(envelope);
@@ -135,6 +138,7 @@ public final class LeaderAppendBatch {
   }
 
   void reject(CommandBatcher.Command command, RejectedException why) {
+    sequencer.rejected(now, command.envelope(), why);
     rejections.add(() -> command.handler().fail(why));
   }
 
@@ -163,6 +167,7 @@ public final class LeaderAppendBatch {
 
   /** Adds the next entry; {@code handler} gets its answer. */
   public void add(Envelope envelope, long deadline, Completable<Answer> handler) {
+    sequencer.appended(envelope, nextIndex());
     admitted.add(envelope.stamp(time));
     proposals.add(++index, core.term(), deadline, handler);
     quota.keys().appended(envelope, index);

@@ -14,6 +14,7 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.admission.Deadlines;
 import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.node.admission.RequestLimits.Load;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.KeyScopes;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * and waits if there is no leader. Commands get numbers in a session of this server (dissertation, section 6.3), unless
  * their caller has a key or a session: so they can safely be sent again when an answer was lost. Callers do not see
  * this. A server that restarts begins a new session.
+ *
+ * <p>The commands of that session are ordered: each names the open command before it, and the leader's
+ * {@link CommandSequencer} restores their order. So the session never changes, and urgent commands have another one.
  */
 public final class RequestTable {
 
@@ -71,7 +75,7 @@ public final class RequestTable {
     boolean isLeader();
 
     /** Whether the state machine wants this command to be accepted even during overload. */
-    boolean isUrgent(Envelope command);
+    boolean isUrgent(String machine, Buffer command);
 
     /** The last entry that this server has applied. */
     long lastApplied();
@@ -85,13 +89,18 @@ public final class RequestTable {
    *
    * @param number 0 to use the command's place in the table, so that many commands can share this object
    * @param own    true if the command is first made here; false if the caller has named the index applied before it
+   * @param ordered true if the leader must keep the order of the numbers
    * @param unscoped the other form of a key that has a scope: see {@link KeyScopes}
    */
-  private record Identity(SessionId session, long number, long lowest, boolean keyed, boolean own,
+  private record Identity(SessionId session, long number, long lowest, boolean keyed, boolean own, boolean ordered,
                           Optional<SessionId> unscoped) {
 
     Identity(SessionId session, long number, long lowest, boolean keyed, boolean own) {
-      this(session, number, lowest, keyed, own, Optional.empty());
+      this(session, number, lowest, keyed, own, false, Optional.empty());
+    }
+
+    Identity inOrder() {
+      return new Identity(session, number, lowest, keyed, own, true, unscoped);
     }
   }
 
@@ -105,9 +114,24 @@ public final class RequestTable {
   private final RaftOptions options;
   private final RequestLimits limits;
   private final Performer performer;
+  private final String machine;
   /** The session of this server, once it has one. */
   private Optional<Identity> own = Optional.empty();
+  /** The session of its urgent commands, and the place at which that session has begun. */
+  private Optional<Identity> urgent = Optional.empty();
   private long first;
+  /** No ordered command before this place is open. */
+  private long lowestOrdered;
+  /** Ordered commands after this place are not sent, because this one waits for its retry or for room. */
+  private long holdsAfter = NONE_HELD;
+  /** Why they are not sent, unless that is an overload. */
+  private Optional<RejectedException> holdCause = Optional.empty();
+  /** The last ordered command that was forwarded to the current leader. */
+  private long lastForwarded;
+  /** The last ordered command that has ended, and may have taken effect. */
+  private long lastEffective;
+  /** The highest index at which the cluster has reported the session as expired. */
+  private long expiredAt;
   /** The open requests by number, in a ring buffer. Those that have ended are removed, to free their bytes. */
   private PendingRequest[] open = new PendingRequest[SMALLEST];
   private long lowest = 1;
@@ -129,6 +153,7 @@ public final class RequestTable {
    * @param limits  counts the open requests, whether they wait for an answer or for their next attempt
    */
   RequestTable(String machine, NodeContext context, RequestLimits limits, Performer performer) {
+    this.machine = machine;
     this.writer = new Envelope.Writer(machine);
     this.env = context.env();
     this.context = context;
@@ -162,11 +187,24 @@ public final class RequestTable {
       make(now, deadline, Kind.COMMAND, command, Optional.empty(), true, 0, caller);
       return;
     }
-    if (own.isEmpty() || next - Math.max(first, lowest) >= Envelope.WINDOW) {
-      first = next;
-      own = Optional.of(new Identity(SessionId.draw(env.random()), 0, first, false, true));
+    boolean isUrgent = RequestLimits.mayBeUrgent(command.length()) && performer.isUrgent(machine, command);
+    make(now, deadline, Kind.COMMAND, command, isUrgent ? urgentSession() : orderedSession(), true,
+      performer.lastApplied(), caller);
+  }
+
+  private Optional<Identity> orderedSession() {
+    if (own.isEmpty()) {
+      own = Optional.of(new Identity(SessionId.draw(env.random()), 0, next, false, true).inOrder());
     }
-    make(now, deadline, Kind.COMMAND, command, own, true, performer.lastApplied(), caller);
+    return own;
+  }
+
+  private Optional<Identity> urgentSession() {
+    if (urgent.isEmpty() || next - Math.max(first, lowest) >= Envelope.WINDOW) {
+      first = next;
+      urgent = Optional.of(new Identity(SessionId.draw(env.random()), 0, first, false, true));
+    }
+    return urgent;
   }
 
   /** A command with an idempotency key. */
@@ -183,10 +221,33 @@ public final class RequestTable {
 
   /** A command of a client that finds the leader itself. */
   public void request(long now, long deadline, ClientCommand command, Completable<Buffer> caller) {
-    Identity identity = command.hasKey() ? new Identity(SessionId.ofKey(command.session()), 1, 1, true, false)
+    make(now, deadline, Kind.COMMAND, command.command(), Optional.of(identityOf(command)), false, command.since(),
+      caller);
+  }
+
+  private Identity identityOf(ClientCommand command) {
+    return command.hasKey() ? new Identity(SessionId.ofKey(command.session()), 1, 1, true, false)
       : new Identity(clients.computeIfAbsent(command.session(), SessionId::ofClient), command.number(),
-        command.lowest(), false, false);
-    make(now, deadline, Kind.COMMAND, command.command(), Optional.of(identity), false, command.since(), caller);
+        command.lowest(), false, false, isOrdered(command), Optional.empty());
+  }
+
+  private boolean isOrdered(ClientCommand command) {
+    return !command.hasKey() && options.getSessionTimeout() > 0
+      && command.session().startsWith(FixedLimits.ORDERED_SESSION);
+  }
+
+  /** The envelope of a client's command that this table does not take; empty unless the command is ordered. */
+  Optional<Envelope> orderedEnvelopeOf(ClientCommand command) {
+    return isOrdered(command) ? Optional.of(ofClient(identityOf(command), command.since(), command.command()))
+      : Optional.empty();
+  }
+
+  /** A client numbers its commands consecutively. */
+  private Envelope ofClient(Identity known, long since, Buffer body) {
+    long number = known.number();
+    Envelope envelope =
+      writer.numbered(known.session(), number, known.lowest(), since, options.getSessionTimeout(), body);
+    return known.ordered() ? envelope.ordered(number > known.lowest() ? number - 1 : 0, true) : envelope;
   }
 
   /** A command whose idempotency key has a scope. */
@@ -196,7 +257,7 @@ public final class RequestTable {
         + " not know the idempotency keys of users: ask another server");
     }
     Identity identity = new Identity(SessionId.ofKey(command.scopedKey()), 1, 1, true, command.since().isEmpty(),
-      Optional.of(SessionId.ofKey(command.key())));
+      false, Optional.of(SessionId.ofKey(command.key())));
     make(now, deadline, Kind.COMMAND, command.command(), Optional.of(identity), command.waits(),
       command.since().orElse(performer.lastApplied()), caller);
   }
@@ -238,16 +299,58 @@ public final class RequestTable {
 
   /** Sends a request, or holds a command in its order until the window has room. */
   private void attempt(long now, PendingRequest request) {
-    if (request.kind == Kind.COMMAND && request.attempts == 0 && rejectIfLate(now, request, 0)) {
+    if ((request.kind == Kind.COMMAND && request.attempts == 0 && rejectIfLate(now, request, 0))
+      || holdInOrder(request)) {
       return;
     }
-    if (request.kind != Kind.COMMAND || request.inWindow || (firstHeld == NONE_HELD && hasRoom())) {
+    // the commands in a full window may all be waiting for this one
+    if (request.kind != Kind.COMMAND || request.inWindow || (firstHeld == NONE_HELD && hasRoom())
+      || (request.isOrdered() && request.place < lastForwarded)) {
       send(now, request);
       return;
     }
     setHeld(request, true);
     firstHeld = Math.min(firstHeld, request.place);
     sendHeldSoon();
+  }
+
+  /** Returns true if the command must wait for earlier commands. {@link #resendInOrder} then sends it. */
+  private boolean holdInOrder(PendingRequest request) {
+    if (!request.isOrdered() || (request.place <= holdsAfter && request.place - lowestOrdered() < Envelope.WINDOW)) {
+      return false;
+    }
+    holdsAfter = Math.min(holdsAfter, request.place);
+    setHeld(request, false);
+    if (request.attempts == 0 && holdCause.isPresent()) {
+      // it would have been rejected in the same way
+      request.attempts++;
+      request.failed(holdCause.get(), Long.MIN_VALUE);
+    }
+    request.retryAt = Long.MIN_VALUE;
+    return true;
+  }
+
+  /** The ordered command at that place; null if it has ended, or is another kind of request. */
+  private @Nullable PendingRequest orderedAt(long place) {
+    PendingRequest request = place >= lowest && place < next ? open[at(place)] : null;
+    return request != null && request.isOrdered() ? request : null;
+  }
+
+  private long lowestOrdered() {
+    lowestOrdered = Math.max(lowestOrdered, lowest);
+    while (lowestOrdered < next && orderedAt(lowestOrdered) == null) {
+      lowestOrdered++;
+    }
+    return lowestOrdered;
+  }
+
+  /** The nearest open, ordered command before ({@code step} -1) or after (1) that place; null if there is none. */
+  private @Nullable PendingRequest neighbour(long place, int step) {
+    PendingRequest found = null;
+    for (long each = place + step; found == null && each >= lowestOrdered() && each < next; each += step) {
+      found = orderedAt(each);
+    }
+    return found;
   }
 
   private void setHeld(PendingRequest request, boolean held) {
@@ -260,7 +363,7 @@ public final class RequestTable {
   /** Ends a command that has not been carried out, and returns true, if it has too little time left. */
   private boolean rejectIfLate(long now, PendingRequest request, long estimatedMillis) {
     boolean late = Deadlines.isTooLate(options, request.deadline - now, estimatedMillis)
-      && !performer.isUrgent(request.envelope());
+      && !performer.isUrgent(machine, request.body);
     if (late) {
       request.end(Deadlines.tooLate(options, request.deadline - now));
     }
@@ -299,7 +402,7 @@ public final class RequestTable {
       }
       long now = sendingHeld.now();
       int bytes = 0;
-      if (!each.allRejected() || !rejectIfLate(now, each, window.estimatedMillis())) {
+      if ((!each.allRejected() || !rejectIfLate(now, each, window.estimatedMillis())) && !holdInOrder(each)) {
         bytes = each.body.length();
         send(now, each);
       }
@@ -313,6 +416,7 @@ public final class RequestTable {
     if (request.kind == Kind.COMMAND && !request.inWindow && !performer.isLeader()) {
       request.inWindow = true;
       window.enter(now, request.place, request.body.length(), request.heldForWindow);
+      lastForwarded = request.isOrdered() ? Math.max(lastForwarded, request.place) : lastForwarded;
     }
     setHeld(request, false);
     // A leader has the command in its log. To repeat it would only be more work for a server that is slow already.
@@ -321,6 +425,7 @@ public final class RequestTable {
     request.attempts++;
     request.retryAt = silentUntil;
     request.awaitsResponse = true;
+    request.followsGap = false;
     if (request.kind == Kind.COMMAND) {
       performer.perform(now, request.deadline, request.envelope(), request);
     } else {
@@ -350,6 +455,21 @@ public final class RequestTable {
     open[at(request.place)] = null;
     while (lowest < next && open[at(lowest)] == null) {
       lowest++;
+    }
+    if (request.isOrdered()) {
+      orderedEnded(request, failure);
+    }
+  }
+
+  private void orderedEnded(PendingRequest request, @Nullable Throwable failure) {
+    if (!(failure instanceof RejectedException rejected)) {
+      lastEffective = Math.max(lastEffective, request.place);
+    } else if (rejected.leaderId().isEmpty() && request.place < lastForwarded) {
+      // the transport may have rejected the command, and then the leader keeps waiting for it
+      Optional.ofNullable(neighbour(request.place, 1)).ifPresent(successor -> successor.followsGap = true);
+    }
+    if (request.place == holdsAfter && neighbour(request.place, 1) == null) {
+      holdsAfter = NONE_HELD;
     }
   }
 
@@ -400,7 +520,10 @@ public final class RequestTable {
 
   /** The command's session may be among those forgotten. The command is sent again only if it was never applied. */
   private void expired(PendingRequest request, long index) {
-    if (request.renew(index)) {
+    if (request.isOrdered() && request.rejected == request.attempts - 1) {
+      expiredAt = Math.max(expiredAt, index);
+      expiredInOrder(request);
+    } else if (request.renew(index)) {
       attempt(env.now(), request);
     } else if (request.mayBeKnown()) {
       request.end(new RejectedException(Reason.KEY_EXPIRED, "keys that were used after entry " + request.since
@@ -412,13 +535,50 @@ public final class RequestTable {
     }
   }
 
+  /**
+   * A leader cannot tell that a command is late if it has forgotten the later command. So the command counts as new
+   * only once no later command can have taken effect, which {@link #resendInOrder} checks.
+   */
+  private void expiredInOrder(PendingRequest request) {
+    long now = env.now();
+    request.failed(new RejectedException(Reason.NO_LEADER, "the session of this server has expired: retry"), now);
+    if (request.place < lastEffective) {
+      request.end(RejectedException.overloaded(OverloadCause.OVERTAKEN, "a later command of this node has overtaken"
+        + " the command, whose session had expired. Send it again if the order does not matter"));
+    } else if (neighbour(request.place, 1) == null) {
+      resendInOrder(now, now);
+    } else {
+      holdsAfter = Math.min(holdsAfter, request.place);
+    }
+  }
+
   /** An attempt has failed. The request is sent again later if that is safe, until its deadline. */
   private void attemptFailed(PendingRequest request, Throwable failure) {
     long now = env.now();
     request.failed(failure, now + request.attempts * options.getHeartbeatInterval());
     boolean again = request.allRejected() ? passes(request, failure) : request.repeatable();
-    if (!again || now >= request.deadline) {
+    if (failure instanceof RejectedException rejected && rejected.overloadCause().equals(OverloadCause.OVERTAKEN)) {
+      request.end(request.allRejected() ? failure : new UnknownOutcomeException("an attempt had no response, and a"
+        + " later command of the same node or client has overtaken the retry"));
+    } else if (!again || now >= request.deadline) {
       request.giveUp();
+    } else if (request.isOrdered() && !request.over() && failure instanceof RejectedException rejected) {
+      prepareRetryInOrder(now, request, rejected);
+    }
+  }
+
+  private void prepareRetryInOrder(long now, PendingRequest request, RejectedException rejection) {
+    if (request.holdsBackOthers() && request.place <= holdsAfter) {
+      holdsAfter = request.place;
+      holdCause = Optional.of(rejection).filter(cause -> !cause.isCausedByLoad());
+    }
+    if (rejection.reason() == Reason.NO_LEADER && !performer.isLeader()) {
+      // The leader may have waited in vain for the commands before this one. A large one may only be slow.
+      for (PendingRequest earlier = neighbour(request.place, -1); earlier != null && earlier.awaitsResponse
+        && earlier.retryAt > now && earlier.body.length() < BulkWork.SMALL_BYTES;
+        earlier = neighbour(earlier.place, -1)) {
+        earlier.retryAt = now;
+      }
     }
   }
 
@@ -467,11 +627,43 @@ public final class RequestTable {
       long deadline = each.deadline + (mayRepeat ? 0 : options.getHeartbeatInterval());
       if (deadline <= now || (each.awaitsLocalResult && each.retryAt <= now && performer.hasAppliedAllCommitted())) {
         each.giveUp();
-      } else if (mayRepeat && !each.awaitsLocalResult && each.retryAt <= silence
-        && !(each.awaitsResponse && window.isQueuedAtLeader(now, place, deadline))) {
+      } else if (mayRepeat && !each.isOrdered() && isDue(now, silence, each)) {
         attempt(now, each);
       }
     }
+    resendInOrder(now, silence);
+  }
+
+  private boolean isDue(long now, long silence, PendingRequest request) {
+    return !request.awaitsLocalResult && request.retryAt <= silence
+      && !(request.awaitsResponse && window.isQueuedAtLeader(now, request.place, request.deadline));
+  }
+
+  /** Sends the first ordered command that is due, and with it all later ones that wait to be sent. */
+  private void resendInOrder(long now, long silence) {
+    long mayBeEffective = lastEffective;
+    for (long place = lowestOrdered(); expiredAt > 0 && place < next; place++) {
+      PendingRequest each = orderedAt(place);
+      mayBeEffective = each == null || each.allRejected() ? mayBeEffective : Math.max(mayBeEffective, place);
+    }
+    PendingRequest oldest = orderedAt(lowestOrdered());
+    boolean isStalled = oldest != null && oldest.followsGap;
+    boolean resends = false;
+    holdsAfter = NONE_HELD;
+    for (long place = lowestOrdered(), end = next; place < end; place++) {
+      PendingRequest each = orderedAt(place);
+      if (each == null || each.awaitsLocalResult || each.heldForWindow) {
+        continue;
+      }
+      if (isDue(now, silence, each) || (each.awaitsResponse ? isStalled && each.followsGap : resends)) {
+        resends = true;
+        each.since = place > mayBeEffective ? Math.max(each.since, expiredAt) : each.since;
+        attempt(now, each);
+      } else if (!each.awaitsResponse && each.holdsBackOthers()) {
+        holdsAfter = Math.min(holdsAfter, place);
+      }
+    }
+    holdCause = holdsAfter == NONE_HELD ? Optional.empty() : holdCause;
   }
 
   private List<PendingRequest> open() {
@@ -481,6 +673,7 @@ public final class RequestTable {
   /** There is a new leader: sends again at once what the old leader may have left unanswered. */
   void leaderFound() {
     window.forgetResponseTime();
+    lastForwarded = 0;
     open().forEach(each -> leaveWindow(each, false));
     retry(env.now(), Long.MAX_VALUE);
   }
@@ -515,6 +708,8 @@ public final class RequestTable {
     private boolean awaitsResponse;
     private boolean inWindow;
     private boolean heldForWindow;
+    /** True if the last attempt has named a predecessor that the leader may never get. */
+    private boolean followsGap;
     private Optional<Answer> localResult = Optional.empty();
 
     /**
@@ -543,6 +738,17 @@ public final class RequestTable {
     /** Present if the command has its place in the table as its number, in a session of this server. */
     Optional<SessionId> ownSession() {
       return identity.filter(known -> known.number() == 0 && known.own()).map(Identity::session);
+    }
+
+    /** True for a command in the ordered session of this server. A client keeps the order of its own retries. */
+    boolean isOrdered() {
+      return identity.isPresent() && identity.get().own() && identity.get().ordered();
+    }
+
+    /** True if later commands wait for the retry. A cause such as an upgrade concerns few commands, and may last. */
+    boolean holdsBackOthers() {
+      return allRejected() && !(latest.orElse(null) instanceof RejectedException rejection
+        && rejection.reason() == Reason.OVERLOADED && !rejection.isCausedByLoad());
     }
 
     /** Makes no further attempt, and fails once this server is up to date, but not before that time. */
@@ -577,9 +783,16 @@ public final class RequestTable {
         return known.unscoped().isEmpty() ? writer.keyedFinally(known.session(), since, sessionTimeout, body)
           : keyScopes().envelope(writer, known.session(), known.unscoped().get(), since, sessionTimeout, body);
       }
-      long lowestOpen = known.own() ? Math.max(known.lowest(), lowest) : known.lowest();
-      long number = known.number() == 0 ? place : known.number();
-      return writer.numbered(known.session(), number, lowestOpen, since, sessionTimeout, body);
+      if (!known.own()) {
+        return ofClient(known, since, body);
+      }
+      long lowestOpen = known.ordered() ? lowestOrdered() : Math.max(known.lowest(), lowest);
+      Envelope envelope = writer.numbered(known.session(), place, lowestOpen, since, sessionTimeout, body);
+      if (!known.ordered()) {
+        return envelope;
+      }
+      PendingRequest predecessor = neighbour(place, -1);
+      return envelope.ordered(predecessor == null ? 0 : predecessor.place, false);
     }
 
     /**

@@ -99,8 +99,7 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
   @Override
   public Future<Buffer> request(String machine, ClientCommand command) {
     return inbox.request(RequestKind.COMMAND, 0,
-      (loop, now, deadline, caller) ->
-        loop.commands().admit(machine, command.command()).request(now, deadline, command, caller));
+      (loop, now, deadline, caller) -> loop.commands().request(now, deadline, machine, command, caller));
   }
 
   @Override

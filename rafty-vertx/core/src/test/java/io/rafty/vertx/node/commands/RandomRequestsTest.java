@@ -283,8 +283,8 @@ class RandomRequestsTest implements Env {
     }
 
     @Override
-    public boolean isUrgent(Envelope command) {
-      return command.command().getInt(0) % 100 == 0;
+    public boolean isUrgent(String name, Buffer command) {
+      return command.getInt(0) % 100 == 0;
     }
 
     @Override

@@ -66,7 +66,7 @@ class RequestVerdictsTest {
     }
 
     @Override
-    public boolean isUrgent(Envelope command) {
+    public boolean isUrgent(String name, Buffer command) {
       return false;
     }
 
