@@ -73,8 +73,9 @@ final class ServerList {
 
   /** Like {@link #choose} for a command, but stays with the {@code usual} server while no leader is known. */
   Optional<Server> choose(Optional<Server> usual, long now, Set<Server> tried) {
-    return leader.isEmpty() && usual.isPresent() && usual.get().free(now) && !usual.get().foreign() ? usual
-      : choose(false, now, tried);
+    return leader.isPresent() ? choose(false, now, tried)
+      : usual.filter(server -> server.free(now) && !server.foreign() && !tried.contains(server))
+        .or(() -> choose(false, now, tried));
   }
 
   /** The server to ask for {@code /status}: each in turn, including those of another cluster or of none yet. */

@@ -42,6 +42,7 @@ final class LedgerHistory {
   private final List<Call> calls = new ArrayList<>();
   /** The longest list that any response had shown, by the time of each such response. */
   private final NavigableMap<Long, Integer> longestSeenAt = new TreeMap<>(Map.of(-1L, 0));
+  private final CallerOrder order = new CallerOrder();
   private int longestSeen;
 
   LedgerHistory(SimCluster cluster, String name, Ledger ledger) {
@@ -53,6 +54,7 @@ final class LedgerHistory {
   void append(SimServer server, boolean withKey, int paddingBytes) {
     int number = calls.size();
     Optional<String> key = withKey ? Optional.of(name + number) : Optional.empty();
+    CallerOrder.callerOn(server).filter(caller -> !withKey).ifPresent(caller -> order.sent(caller, number));
     record(server, number, longestSeen + 1, ledger.append(server.node(), key, number, paddingBytes));
   }
 
@@ -93,6 +95,7 @@ final class LedgerHistory {
       states.add(states.get(states.size() - 1).after(number));
       demand(TrueOutcomes.NAME, results.put(number, states.get(states.size() - 1)) == null,
         "command " + number + " is applied twice");
+      order.tookEffect(number);
     }
     calls.stream().filter(call -> call.response.isComplete()).forEach(call -> {
       if (call.number == READ) {

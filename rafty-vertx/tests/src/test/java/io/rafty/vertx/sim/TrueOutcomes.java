@@ -11,10 +11,12 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Sends numbered requests, and compares what their callers are told with what the state machines apply. Unlike the
- * check for linearizability, it needs no later read to notice a command, and handles any number of open requests.
+ * check for linearizability, it needs no later read to notice a command, and handles any number of open requests. It
+ * also checks the {@link CallerOrder}.
  */
 public final class TrueOutcomes implements Observer {
 
@@ -28,6 +30,9 @@ public final class TrueOutcomes implements Observer {
    * began.
    */
   public static final String FRESH_READS = "fresh reads";
+
+  /** A command of this size is urgent. */
+  private static final int URGENT_BYTES = Integer.BYTES + 1;
 
   /** What is known about a request. */
   private static final class Request {
@@ -56,6 +61,11 @@ public final class TrueOutcomes implements Observer {
     }
 
     @Override
+    public boolean isUrgent(Buffer command) {
+      return command.length() == URGENT_BYTES;
+    }
+
+    @Override
     public Future<Buffer> query(Buffer query) {
       return Future.succeededFuture(Buffer.buffer().appendLong(count));
     }
@@ -74,6 +84,7 @@ public final class TrueOutcomes implements Observer {
 
   private final SimCluster cluster;
   private final List<Request> requests = new ArrayList<>();
+  private final CallerOrder order = new CallerOrder();
   /** The highest count that a caller has seen. */
   private long seen;
 
@@ -92,17 +103,34 @@ public final class TrueOutcomes implements Observer {
   }
 
   /** Sends a command to a server, once. */
-  void command(SimServer server, boolean withKey) {
-    command(server, withKey ? Optional.of("key-" + requests.size()) : Optional.empty());
+  Future<Buffer> command(SimServer server, boolean withKey) {
+    return command(server, withKey ? Optional.of("key-" + requests.size()) : Optional.empty());
   }
 
   /** Sends a new command to a server, once. Other commands may have the same key. */
-  void command(SimServer server, Optional<String> key) {
+  Future<Buffer> command(SimServer server, Optional<String> key) {
+    return key.isEmpty() ? command(server, Integer.BYTES, false)
+      : send(server, Optional.empty(), Integer.BYTES, command -> server.node().request(key.get(), command));
+  }
+
+  /** Sends a command without a key to a server. It has that many bytes, unless it is urgent. */
+  Future<Buffer> command(SimServer server, int bytes, boolean urgent) {
+    return send(server, CallerOrder.callerOn(server).filter(caller -> !urgent), urgent ? URGENT_BYTES : bytes,
+      server.node()::request);
+  }
+
+  /** Sends a command with the only client of the run. */
+  Future<Buffer> command(Function<Buffer, Future<Buffer>> client, int bytes) {
+    return send(cluster.servers().iterator().next(), Optional.of("the client"), bytes, client);
+  }
+
+  private Future<Buffer> send(SimServer server, Optional<String> orderedCaller, int bytes,
+                              Function<Buffer, Future<Buffer>> way) {
     int number = requests.size();
     Request request = new Request(server);
     requests.add(request);
-    Buffer command = Buffer.buffer().appendInt(number);
-    (key.isPresent() ? server.node().request(key.get(), command) : server.node().request(command))
+    orderedCaller.ifPresent(caller -> order.sent(caller, number));
+    return way.apply(Buffer.buffer(new byte[bytes]).setInt(0, number))
       .onComplete((result, failure) -> cluster.judges().observe(server, () -> {
         request.ended = true;
         if (failure == null) {
@@ -156,6 +184,9 @@ public final class TrueOutcomes implements Observer {
     Request request = requests.get(number);
     if (request.appliedAt != 0 && request.appliedAt != index) {
       throw new Violation(NAME, "command " + number + " is applied at entries " + request.appliedAt + " and " + index);
+    }
+    if (request.appliedAt == 0) {
+      order.tookEffect(number);
     }
     request.appliedAt = index;
     checkRejection(number);

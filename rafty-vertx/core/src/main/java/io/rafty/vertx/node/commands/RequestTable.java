@@ -120,8 +120,9 @@ public final class RequestTable {
   /** The session of its urgent commands, and the place at which that session has begun. */
   private Optional<Identity> urgent = Optional.empty();
   private long first;
-  /** No ordered command before this place is open. */
-  private long lowestOrdered;
+  /** The ends of the linked list of the open commands in the ordered session. */
+  private @Nullable PendingRequest oldestOrdered;
+  private @Nullable PendingRequest newestOrdered;
   /** Ordered commands after this place are not sent, because this one waits for its retry or for room. */
   private long holdsAfter = NONE_HELD;
   /** Why they are not sent, unless that is an overload. */
@@ -276,9 +277,26 @@ public final class RequestTable {
       grow();
     }
     open[at(next++)] = request;
+    if (request.isOrdered()) {
+      link(newestOrdered, request);
+      link(request, null);
+    }
     attempt(now, request);
     arm();
     return request;
+  }
+
+  private void link(@Nullable PendingRequest earlier, @Nullable PendingRequest later) {
+    if (earlier == null) {
+      oldestOrdered = later;
+    } else {
+      earlier.successor = later;
+    }
+    if (later == null) {
+      newestOrdered = earlier;
+    } else {
+      later.predecessor = earlier;
+    }
   }
 
   private static Load loadOf(Kind kind) {
@@ -319,6 +337,10 @@ public final class RequestTable {
     if (!request.isOrdered() || (request.place <= holdsAfter && request.place - lowestOrdered() < Envelope.WINDOW)) {
       return false;
     }
+    if (request.place <= holdsAfter && oldestOrdered != null && oldestOrdered.attempts == 1 && !performer.isLeader()) {
+      // the session has no more numbers until the oldest command ends, whose response may be lost
+      oldestOrdered.retryAt = Long.MIN_VALUE;
+    }
     holdsAfter = Math.min(holdsAfter, request.place);
     setHeld(request, false);
     if (request.attempts == 0 && holdCause.isPresent()) {
@@ -330,27 +352,8 @@ public final class RequestTable {
     return true;
   }
 
-  /** The ordered command at that place; null if it has ended, or is another kind of request. */
-  private @Nullable PendingRequest orderedAt(long place) {
-    PendingRequest request = place >= lowest && place < next ? open[at(place)] : null;
-    return request != null && request.isOrdered() ? request : null;
-  }
-
   private long lowestOrdered() {
-    lowestOrdered = Math.max(lowestOrdered, lowest);
-    while (lowestOrdered < next && orderedAt(lowestOrdered) == null) {
-      lowestOrdered++;
-    }
-    return lowestOrdered;
-  }
-
-  /** The nearest open, ordered command before ({@code step} -1) or after (1) that place; null if there is none. */
-  private @Nullable PendingRequest neighbour(long place, int step) {
-    PendingRequest found = null;
-    for (long each = place + step; found == null && each >= lowestOrdered() && each < next; each += step) {
-      found = orderedAt(each);
-    }
-    return found;
+    return oldestOrdered == null ? next : oldestOrdered.place;
   }
 
   private void setHeld(PendingRequest request, boolean held) {
@@ -464,12 +467,16 @@ public final class RequestTable {
   private void orderedEnded(PendingRequest request, @Nullable Throwable failure) {
     if (!(failure instanceof RejectedException rejected)) {
       lastEffective = Math.max(lastEffective, request.place);
-    } else if (rejected.leaderId().isEmpty() && request.place < lastForwarded) {
+    } else if (rejected.leaderId().isEmpty() && request.successor != null && request.place < lastForwarded) {
       // the transport may have rejected the command, and then the leader keeps waiting for it
-      Optional.ofNullable(neighbour(request.place, 1)).ifPresent(successor -> successor.followsGap = true);
+      request.successor.followsGap = true;
     }
-    if (request.place == holdsAfter && neighbour(request.place, 1) == null) {
+    link(request.predecessor, request.successor);
+    request.predecessor = null;
+    request.successor = null;
+    if (newestOrdered == null || newestOrdered.place < holdsAfter) {
       holdsAfter = NONE_HELD;
+      holdCause = Optional.empty();
     }
   }
 
@@ -545,7 +552,7 @@ public final class RequestTable {
     if (request.place < lastEffective) {
       request.end(RejectedException.overloaded(OverloadCause.OVERTAKEN, "a later command of this node has overtaken"
         + " the command, whose session had expired. Send it again if the order does not matter"));
-    } else if (neighbour(request.place, 1) == null) {
+    } else if (request.successor == null) {
       resendInOrder(now, now);
     } else {
       holdsAfter = Math.min(holdsAfter, request.place);
@@ -574,9 +581,8 @@ public final class RequestTable {
     }
     if (rejection.reason() == Reason.NO_LEADER && !performer.isLeader()) {
       // The leader may have waited in vain for the commands before this one. A large one may only be slow.
-      for (PendingRequest earlier = neighbour(request.place, -1); earlier != null && earlier.awaitsResponse
-        && earlier.retryAt > now && earlier.body.length() < BulkWork.SMALL_BYTES;
-        earlier = neighbour(earlier.place, -1)) {
+      for (PendingRequest earlier = request.predecessor; earlier != null && earlier.awaitsResponse
+        && earlier.retryAt > now && earlier.body.length() < BulkWork.SMALL_BYTES; earlier = earlier.predecessor) {
         earlier.retryAt = now;
       }
     }
@@ -642,17 +648,16 @@ public final class RequestTable {
   /** Sends the first ordered command that is due, and with it all later ones that wait to be sent. */
   private void resendInOrder(long now, long silence) {
     long mayBeEffective = lastEffective;
-    for (long place = lowestOrdered(); expiredAt > 0 && place < next; place++) {
-      PendingRequest each = orderedAt(place);
-      mayBeEffective = each == null || each.allRejected() ? mayBeEffective : Math.max(mayBeEffective, place);
+    for (PendingRequest each = newestOrdered; each != null && each.place > mayBeEffective; each = each.predecessor) {
+      mayBeEffective = each.allRejected() ? mayBeEffective : each.place;
     }
-    PendingRequest oldest = orderedAt(lowestOrdered());
-    boolean isStalled = oldest != null && oldest.followsGap;
+    boolean isStalled = oldestOrdered != null && oldestOrdered.followsGap;
     boolean resends = false;
     holdsAfter = NONE_HELD;
-    for (long place = lowestOrdered(), end = next; place < end; place++) {
-      PendingRequest each = orderedAt(place);
-      if (each == null || each.awaitsLocalResult || each.heldForWindow) {
+    // callers may make or end requests meanwhile
+    for (long place = lowestOrdered(), end = next; place < end; place = Math.max(place + 1, lowest)) {
+      PendingRequest each = open[at(place)];
+      if (each == null || !each.isOrdered() || each.awaitsLocalResult || each.heldForWindow) {
         continue;
       }
       if (isDue(now, silence, each) || (each.awaitsResponse ? isStalled && each.followsGap : resends)) {
@@ -710,6 +715,8 @@ public final class RequestTable {
     private boolean heldForWindow;
     /** True if the last attempt has named a predecessor that the leader may never get. */
     private boolean followsGap;
+    private @Nullable PendingRequest predecessor;
+    private @Nullable PendingRequest successor;
     private Optional<Answer> localResult = Optional.empty();
 
     /**
@@ -788,11 +795,7 @@ public final class RequestTable {
       }
       long lowestOpen = known.ordered() ? lowestOrdered() : Math.max(known.lowest(), lowest);
       Envelope envelope = writer.numbered(known.session(), place, lowestOpen, since, sessionTimeout, body);
-      if (!known.ordered()) {
-        return envelope;
-      }
-      PendingRequest predecessor = neighbour(place, -1);
-      return envelope.ordered(predecessor == null ? 0 : predecessor.place, false);
+      return known.ordered() ? envelope.ordered(predecessor == null ? 0 : predecessor.place, false) : envelope;
     }
 
     /**
