@@ -15,7 +15,11 @@ public interface ReplicatedMachine {
    * Replicates a command and applies it once. A follower forwards it to the leader; if no leader is known, the command
    * waits for one, as all requests do. While the outcome is unknown, after a change of leader for example, the node
    * sends the command again with the same number in its session. If {@link RaftOptions#getSessionTimeout()} is 0, it
-   * sends the command only once.
+   * sends the command only once, and in no order.
+   *
+   * <p>The command never takes effect after a command that this node gets later for the same state machine, so there is
+   * no need to wait for its result. It may fail while a later one succeeds. Commands with a key, {@link
+   * StateMachine#isUrgent urgent} commands and reads have no such order.
    *
    * @return the answer of the state machine, once a quorum has the command on disk and the leader has applied it.
    *     Otherwise fails as {@link RaftNode} describes, at the latest after {@link RaftOptions#getRequestTimeout()} plus

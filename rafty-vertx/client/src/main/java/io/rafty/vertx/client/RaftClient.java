@@ -93,7 +93,9 @@ public final class RaftClient {
   }
 
   /**
-   * Applies a command once.
+   * Applies a command once, and never after a command that this client or one of its copies gets later for the same
+   * state machine. It may fail while a later one succeeds. Commands with a key, urgent commands and reads have no such
+   * order.
    *
    * @return the answer of the state machine, or one of the three failures above when the request timeout is over at
    *     the latest

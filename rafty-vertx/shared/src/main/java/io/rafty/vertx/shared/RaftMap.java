@@ -9,7 +9,8 @@ import java.util.function.Function;
 
 /**
  * A map that all servers share. Beyond the promises of an {@link AsyncMap}, reads are linearizable, and a write is
- * applied once if it succeeds, and once or not at all if its outcome is unknown.
+ * applied once if it succeeds, and once or not at all if its outcome is unknown. The writes of one server to one key
+ * take effect in the order of their calls.
  *
  * <p>Keys and values are compared by their bytes, and {@link SharedDataOptions} limits their sizes. A key has a prefix
  * if its bytes begin with those of the prefix. A time to live is in milliseconds: the entry exists for at least that

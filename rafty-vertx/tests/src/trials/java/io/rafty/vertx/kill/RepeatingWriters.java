@@ -13,21 +13,20 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Callers of a {@link RaftClient}, which repeats each command until it has an answer. Only the sessions of the servers
- * keep a command from being applied twice. No command may fail, and each command must get its own result.
+ * Callers that each have a {@link RaftClient}, which repeats each command until it has an answer. Only the sessions of
+ * the servers keep a command from being applied twice. No command may fail, and each command must get its own result.
  */
 final class RepeatingWriters {
 
   private final Vertx vertx;
-  private final RaftClient client;
+  private final RaftClientOptions options;
   private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
   private final List<Future<Void>> ends = new ArrayList<>();
   private volatile boolean stopping;
 
   RepeatingWriters(Vertx vertx, List<String> servers, String group) {
     this.vertx = vertx;
-    this.client = RaftClient.create(vertx, new RaftClientOptions().setServers(servers).setGroup(group)
-      .setRequestTimeout(Waiting.HANGS));
+    this.options = new RaftClientOptions().setServers(servers).setGroup(group).setRequestTimeout(Waiting.HANGS);
   }
 
   void start(int callers) {
@@ -35,12 +34,13 @@ final class RepeatingWriters {
       String caller = "caller" + i;
       Promise<Void> end = Promise.promise();
       ends.add(end.future());
-      vertx.runOnContext(begin -> write(caller, 1, end));
+      RaftClient client = RaftClient.create(vertx, options);
+      vertx.runOnContext(begin -> write(client, caller, 1, end));
     }
   }
 
   /** Sends commands without a pause, so that commands are under way whenever a server dies. */
-  private void write(String caller, int number, Promise<Void> end) {
+  private void write(RaftClient client, String caller, int number, Promise<Void> end) {
     String command = caller + "-" + number;
     client.request(Buffer.buffer(command)).onComplete(answer -> {
       if (answer.failed() || !answer.result().toString().equals(command)) {
@@ -51,7 +51,7 @@ final class RepeatingWriters {
       if (stopping) {
         end.complete();
       } else {
-        write(caller, number + 1, end);
+        write(client, caller, number + 1, end);
       }
     });
   }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Upgrades and downgrades servers that keep their folders, with or without groups. */
@@ -29,8 +30,12 @@ final class ServerUpgrade {
 
   private final Map<String, Integer> seen = new TreeMap<>();
   private final List<String> keyed = new ArrayList<>();
+  private final List<String> pipelined = new ArrayList<>();
+  /** The bursts that were sent while no server ran the release. */
+  private final List<List<String>> orderedBursts = new ArrayList<>();
   private final MixedCluster cluster;
   private final RaftClient withKeys;
+  private int bursts;
 
   ServerUpgrade(MixedCluster cluster) {
     this.cluster = cluster;
@@ -50,33 +55,40 @@ final class ServerUpgrade {
     });
     RepeatingWriters repeating = new RepeatingWriters(cluster.vertx, cluster.addresses(), cluster.group);
     repeating.start(CALLERS);
+    PipelinedWriter pipelining = new PipelinedWriter(cluster.vertx, cluster.addresses(), cluster.group);
 
     for (Build build : List.of(next, release)) {
       for (ServerProcess server : cluster.servers) {
         replace(server, build);
         wakeTheIdleGroup();
+        pipelineUnderEachLeader(pipelining, next);
         loseEachLeader();
       }
     }
 
     List<String> repeated = new ArrayList<>(repeating.stop());
     repeated.addAll(keyed);
-    assertEachWriteIsAppliedOnce(repeated);
+    repeated.addAll(pipelined);
+    repeated.addAll(pipelining.stop());
+    assertEachWriteIsAppliedOnce(repeated, pipelining.rejected());
     for (List<Build> pair : List.of(List.of(release, next), List.of(next, release))) {
       for (String what : List.of("a snapshot sent by %s to %s", "a majority of only %s, as leader, and %s",
-        "a folder with reused files left by %s to %s")) {
+        "a folder with reused files left by %s to %s", "a burst of %s under a leader of %s")) {
         assertTrue(seen.containsKey(what.formatted(pair.get(0).name(), pair.get(1).name())), seen::toString);
       }
     }
     seen.forEach((what, times) -> System.out.println("  " + times + " x " + what));
   }
 
-  private void assertEachWriteIsAppliedOnce(List<String> repeated) {
+  private void assertEachWriteIsAppliedOnce(List<String> repeated, List<String> rejected) {
     await(Future.all(cluster.loads.values().stream().map(load -> load.writers().stop()).toList()));
     cluster.loads.values().forEach(ServersUnderLoad::check);
     ServerProcess first = cluster.servers.get(0);
     List<String> journal = await(cluster.load.access().journal(first));
-    assertEquals(List.of(), Journals.faults(repeated, List.of(), Map.of(first.id(), journal)));
+    assertEquals(List.of(), Journals.faults(repeated, rejected, Map.of(first.id(), journal)));
+    for (List<String> burst : orderedBursts) {
+      assertEquals(burst, journal.stream().filter(Set.copyOf(burst)::contains).toList(), "the order of a burst");
+    }
     for (ServerProcess server : cluster.servers) {
       assertEquals(List.of(), server.printed().lines().filter(line -> line.contains("event=Diverged")).toList(),
         "false alarms");
@@ -139,6 +151,27 @@ final class ServerUpgrade {
     ServersUnderLoad idle = cluster.loads.get(IDLE);
     for (ServerProcess server : idle == null ? List.<ServerProcess>of() : cluster.servers) {
       until("a write to the idle group", () -> await(idle.writers().write(server, "w" + idle.writers().answers())));
+    }
+  }
+
+  /** Under each leader, the client makes progress, and each server gets a whole burst of its own commands through. */
+  private void pipelineUnderEachLeader(PipelinedWriter pipelining, Build next) {
+    boolean hasOrder = cluster.servers.stream().allMatch(server -> cluster.buildOf(server).equals(next));
+    for (ServerProcess leader : cluster.servers) {
+      cluster.lead(leader);
+      pipelining.awaitProgress("under server " + leader.id());
+      for (ServerProcess sender : cluster.servers) {
+        until("a whole burst of server " + sender.id(), () -> {
+          List<String> burst = cluster.ask(sender, "/burst/burst" + bursts++).getJsonArray("acknowledged").stream()
+            .map(String.class::cast).toList();
+          pipelined.addAll(burst);
+          if (hasOrder) {
+            orderedBursts.add(burst);
+          }
+          return burst.size() == UpgradeServer.BURST;
+        });
+        note("a burst of %s under a leader of %s", cluster.buildOf(sender), cluster.buildOf(leader));
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package io.rafty.vertx.kill;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftGroups;
+import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.SecurityOptions;
@@ -17,6 +18,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * An application whose state is the list of all commands, with small log files and frequent snapshots. It is compiled
@@ -25,6 +27,9 @@ import java.util.function.Function;
  * zone.
  */
 public final class UpgradeServer implements StateMachine {
+
+  /** The number of commands that a server sends without waiting, when it is asked for a burst. */
+  static final int BURST = 50;
 
   private static final int SEGMENT_BYTES = 16 << 10;
 
@@ -64,9 +69,17 @@ public final class UpgradeServer implements StateMachine {
     return vertx.deployVerticle(verticle.apply(this).routes((router, node) -> {
       node.onEvent(this::count);
       router.get("/journal").handler(context -> context.end(journal.copy()));
+      router.get("/burst/:name").respond(context -> sendBurst(node, context.pathParam("name")));
       router.get("/process").handler(context -> context.json(JsonObject.of("received", received,
         "library", RaftVerticle.class.getProtectionDomain().getCodeSource().getLocation().toString())));
     }));
+  }
+
+  private static Future<JsonObject> sendBurst(RaftNode node, String name) {
+    List<Future<Buffer>> results =
+      IntStream.range(0, BURST).mapToObj(i -> node.request(Buffer.buffer(name + "-" + i))).toList();
+    return Future.join(results).otherwiseEmpty().map(all -> JsonObject.of("acknowledged",
+      results.stream().filter(Future::succeeded).map(result -> result.result().toString()).toList()));
   }
 
   private void count(RaftEvent event) {

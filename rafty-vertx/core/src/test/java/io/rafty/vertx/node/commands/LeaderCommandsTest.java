@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Codec;
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
@@ -392,12 +393,125 @@ class LeaderCommandsTest {
     return send(new Envelope.Writer("replaying").plain(Buffer.buffer(command)), options.getRequestTimeout());
   }
 
+  private static Envelope numbered(String machine, long number, String command) {
+    return new Envelope.Writer(machine).numbered(new SessionId(1, 2), number, 1, 0, 600_000, Buffer.buffer(command));
+  }
+
+  private Future<Answer> sendOrdered(String machine, long number, String command) {
+    return send(numbered(machine, number, command).ordered(number - 1, false), options.getRequestTimeout());
+  }
+
+  private Future<Answer> sendOrdered(long number, String command) {
+    return sendOrdered("", number, command);
+  }
+
+  private static void assertOvertaken(Future<Answer> outcome) {
+    assertEquals(OverloadCause.OVERTAKEN, assertInstanceOf(RejectedException.class, outcome.cause()).overloadCause());
+  }
+
+  @Test
+  void anEarlyCommandWaitsForItsPredecessorAndDelaysNoOtherSender() {
+    applyAll();
+    Future<Answer> second = sendOrdered(2, "b");
+    send("x");
+    sendOrdered(1, "a");
+    applyAll();
+    assertEquals(List.of("xab"), results(List.of(second)));
+  }
+
+  @Test
+  void anEarlyCommandIsRejectedAfterAnElectionTimeoutAndCanBeSentAgain() {
+    applyAll();
+    Future<Answer> early = sendOrdered(2, "b");
+    assertTrue(router.deadline() <= time.now() + options.getMaxElectionTimeout());
+    passToDeadline();
+    assertRejected(Reason.NO_LEADER, early);
+    assertEquals(0, router.open());
+    List<Future<Answer>> again = List.of(sendOrdered(1, "a"), sendOrdered(2, "b"));
+    applyAll();
+    assertEquals(List.of("a", "ab"), results(again));
+  }
+
+  @Test
+  void aCommandThatItsHandlerRejectsLeavesNoGapAndItsRetryIsLate() {
+    applyAll();
+    assertRejected(Reason.OVERLOADED, sendOrdered(1, "later"));
+    assertEquals(Answer.Kind.FAILED, sendOrdered(2, "garbage").result().kind());
+    Future<Answer> third = sendOrdered(3, "c");
+    assertOvertaken(sendOrdered(1, "a"));
+    Future<Answer> copy = sendOrdered(3, "c");
+    applyAll();
+    assertOvertaken(sendOrdered(1, "a"));
+    assertEquals(List.of("c", "c"), results(List.of(third, copy)));
+  }
+
+  @Test
+  void aCommandWhoseEntryWasVoidKeepsItsPlace() {
+    applyAll();
+    machine.passOver(List.of(core.lastIndex() + 1));
+    send("skipped");
+    List<Future<Answer>> voided = List.of(sendOrdered(1, "a"), sendOrdered(2, "b"));
+    applyNext();
+    Future<Answer> third = sendOrdered(3, "c");
+    applyAll();
+    assertEquals(List.of("a", "ab"), results(voided));
+    assertEquals(List.of("abc"), results(List.of(third)));
+  }
+
+  @Test
+  void anOrderedCommandWaitsUntilTheLeaderHasAppliedItsLog() {
+    long inherited = core.lastIndex();
+    Future<Answer> first = sendOrdered("replaying", 1, "a");
+    assertEquals(inherited, core.lastIndex());
+    applyAll();
+    assertEquals(List.of("a"), results(List.of(first)));
+  }
+
+  /** A client cannot tell which commands are urgent, so they have numbers like the others. */
+  @Test
+  void anUrgentCommandNeitherWaitsForAGapNorMakesAnEarlierCommandLate() {
+    applyAll();
+    Future<Answer> urgent = sendOrdered("replaying", 2, "urgent");
+    applyAll();
+    assertTrue(urgent.succeeded());
+    Future<Answer> third = sendOrdered("replaying", 3, "c");
+    applyAll();
+    assertFalse(third.isComplete());
+    Future<Answer> first = sendOrdered("replaying", 1, "a");
+    applyAll();
+    assertEquals(List.of("a", "c"), results(List.of(first, third)));
+  }
+
+  /** The senders of f0f00534 do not mark their commands. */
+  @Test
+  void commandsWithoutTheMarkAreAppliedAsTheyArrive() {
+    applyAll();
+    List<Future<Answer>> outcomes = List.of(send(numbered("", 7, "a"), options.getRequestTimeout()),
+      send(numbered("", 3, "b"), options.getRequestTimeout()));
+    applyAll();
+    assertEquals(List.of("a", "ab"), results(outcomes));
+  }
+
+  @Test
+  void aFormerLeaderRejectsItsEarlyCommands() {
+    applyAll();
+    Future<Answer> early = sendOrdered(2, "b");
+    bench.append(core.term() + 1, "b", 1, 1, 1);
+    router.beforeTurn();
+    assertRejected(Reason.NO_LEADER, early);
+  }
+
   /** A state machine whose commands are in the log. */
   private final class Replaying implements StateMachine {
 
     @Override
     public Future<Buffer> apply(long index, Buffer command) {
       return Future.succeededFuture(command);
+    }
+
+    @Override
+    public boolean isUrgent(Buffer command) {
+      return command.toString().equals("urgent");
     }
 
     @Override

@@ -153,7 +153,10 @@ class RequestVerdictsTest {
     return Arrays.stream(Reason.values()).filter(reason -> {
       Future<Buffer> request = requests.get();
       reject(reason);
-      return !request.isComplete();
+      boolean isRetried = !request.isComplete();
+      // the next command would wait for this one
+      table.abandon("the next reason is tried");
+      return isRetried;
     }).collect(Collectors.toSet());
   }
 
@@ -166,6 +169,80 @@ class RequestVerdictsTest {
     assertEquals(Set.of(Reason.NO_LEADER, Reason.TOO_MANY_HOPS, Reason.CHANGE_IN_PROGRESS),
       retriedReasons(() -> table.request(Kind.CHANGE, BODY)));
     assertEquals(Set.of(), retriedReasons(() -> readIndex(false)));
+  }
+
+  private List<Long> sentNumbers() {
+    return sent.stream().map(Envelope::number).toList();
+  }
+
+  @Test
+  void afterARejectionNewCommandsWaitAndAllAreSentFromTheLowest() {
+    command();
+    command();
+    attempts.forEach(attempt -> attempt.fail(new RejectedException(Reason.TRANSFERRING, "rejected")));
+    command();
+    keyUsedSince(3);
+    assertEquals(3, sent.size(), "a command with a key does not wait");
+    sent.clear();
+
+    table.leaderFound();
+
+    sent.removeIf(command -> !command.isOrdered());
+    assertEquals(List.of(1L, 2L, 3L), sentNumbers());
+    assertEquals(List.of(0L, 1L, 2L), sent.stream().map(Envelope::predecessor).toList());
+  }
+
+  @Test
+  void aCommandNamesNoPredecessorThatHasEndedOrHasAKey() {
+    command();
+    command();
+    reject(Reason.TOO_LARGE);
+    keyUsedSince(3);
+    command();
+    assertEquals(1, lastSent().predecessor());
+  }
+
+  /** A leader knows of its own rejections, but not of those of the transport. */
+  @Test
+  void theSuccessorOfACommandThatNeverReachedTheLeaderIsSentAgain() {
+    command();
+    command();
+    attempts.get(0).fail(new RejectedException(Reason.OVERLOADED, "the connection is full"));
+    time.pass(options.getHeartbeatInterval());
+    assertEquals(List.of(1L, 2L, 2L), sentNumbers());
+    assertEquals(0, lastSent().predecessor());
+  }
+
+  @Test
+  void aLostCommandIsSentAgainWhenTheLeaderHasWaitedForItInVain() {
+    command();
+    command();
+    reject(Reason.NO_LEADER);
+    time.pass(options.getHeartbeatInterval());
+    assertEquals(List.of(1L, 2L, 1L, 2L), sentNumbers());
+  }
+
+  @Test
+  void anOvertakenCommandIsNotRetried() {
+    Future<Buffer> request = command();
+    loseResponse();
+    awaitRetry();
+    lastAttempt().fail(RejectedException.overloaded(OverloadCause.OVERTAKEN, "late"));
+    assertUnknown(request);
+  }
+
+  @Test
+  void anExpiredCommandIsNotRenewedBehindALaterCommand() {
+    Future<Buffer> first = command();
+    command();
+    attempts.get(0).succeed(expiredAt(20));
+    time.pass(options.getHeartbeatInterval());
+    assertEquals(7, lastSent().since(), "the later command may have been applied and forgotten");
+
+    attempts.get(1).succeed(Answer.EMPTY);
+    lastAttempt().succeed(expiredAt(21));
+
+    assertEquals(OverloadCause.OVERTAKEN, assertInstanceOf(RejectedException.class, first.cause()).overloadCause());
   }
 
   @Test

@@ -20,7 +20,7 @@ class MutationTest {
     Stream.of(VotingMutations.all(), ReplicationMutations.all(), MembershipMutations.all(),
       MembershipMutations.visitors(), StorageMutations.all(), SnapshotMutations.all(), ClientMutations.all(),
       ReadMutations.all(), FoundMutations.all(), ReviewMutations.all(), SessionMutations.all(),
-      TurnoverMutations.all(), FieldMutations.all(), SlowLinkMutations.all(), GroupMutations.all(),
+      OrderMutations.all(), TurnoverMutations.all(), FieldMutations.all(), SlowLinkMutations.all(), GroupMutations.all(),
       PlacementMutations.all(), ServiceMutations.all(),
       FieldRunMutations.all(), TransportMutations.all(), AdviceMutations.all(), LoadMutations.all(),
       FloodMutations.all(), IndexMutations.all(), DivergenceMutations.all(), KeyMutations.all(),

@@ -19,7 +19,7 @@ final class SessionMutations {
       edit("The key of a command is a new session each time", "Dissertation 6.3", "session/SessionMachine",
         "if (known.isPresent()) {", "if (known.isPresent() && digest == 0) {", "exactly once", "linearizability"),
       edit("A command is made again under another number", "Dissertation 6.3", "node/commands/RequestTable",
-        "known.session(), number,", "known.session(), number + 1_000 * attempts,",
+        "known.session(), place,", "known.session(), place + 1_000 * attempts,",
         "linearizability"),
       edit("A snapshot lacks the sessions", "Dissertation 6.3", "session/SessionMachine",
         "unsettled = Optional.of(() -> table = restored);", "", "state machine safety",
