@@ -43,7 +43,7 @@ final class Call {
   private final long deadline;
   private final Consumer<Future<Buffer>> then;
   private final Chain.Place<Call> place;
-  private final Optional<ClientSession.Number> number;
+  private final Optional<ClientSession.Slot> number;
   private Map<Server, String> errors = Map.of();
   /** The servers at which attempts have failed, until all have had their turn. */
   private Set<Server> tried = Set.of();

@@ -14,16 +14,16 @@ import java.util.TreeMap;
 final class ClientSession {
 
   /** The number of a command in progress. */
-  static final class Number {
+  static final class Slot {
 
     private final long value;
     private final Call call;
-    private final Chain.Place<Number> place;
+    private final Chain.Place<Slot> place;
     private boolean mayHaveEffect;
     /** True if the leader may be waiting for the preceding command, which has ended. */
     private boolean followsGap;
 
-    private Number(long value, Call call, Chain<Number> open) {
+    private Slot(long value, Call call, Chain<Slot> open) {
       this.value = value;
       this.call = call;
       this.place = open.add(this);
@@ -35,9 +35,9 @@ final class ClientSession {
   }
 
   private final String name;
-  private final Chain<Number> open = new Chain<>();
+  private final Chain<Slot> open = new Chain<>();
   /** The commands that wait to be sent. The first one decides when all of them are sent. */
-  private final NavigableMap<Long, Number> waiting = new TreeMap<>();
+  private final NavigableMap<Long, Slot> waiting = new TreeMap<>();
   private long next = 1;
   /** True if the next command will follow a gap. */
   private boolean endsWithGap;
@@ -58,8 +58,8 @@ final class ClientSession {
     return name;
   }
 
-  Number take(Call call) {
-    Number number = new Number(next++, call, open);
+  Slot take(Call call) {
+    Slot number = new Slot(next++, call, open);
     number.followsGap = endsWithGap;
     endsWithGap = false;
     return number;
@@ -71,7 +71,7 @@ final class ClientSession {
   }
 
   /** Sends a command that is due, unless an earlier command waits. */
-  void send(Number number, long now) {
+  void send(Slot number, long now) {
     if (waiting.isEmpty() && fitsWindow(number)) {
       number.call.send(now);
       return;
@@ -81,7 +81,7 @@ final class ClientSession {
       return;
     }
     while (!waiting.isEmpty() && fitsWindow(waiting.firstEntry().getValue())) {
-      Number first = waiting.pollFirstEntry().getValue();
+      Slot first = waiting.pollFirstEntry().getValue();
       first.call.send(now);
       if (waiting.containsKey(first.value)) {
         return;
@@ -89,12 +89,12 @@ final class ClientSession {
     }
   }
 
-  private boolean fitsWindow(Number number) {
+  private boolean fitsWindow(Slot number) {
     return number.value - lowest() < FixedLimits.SESSION_WINDOW;
   }
 
   /** Holds the later commands until that command is sent again, or ends. */
-  void holdFrom(Number number, Optional<RejectedException> why) {
+  void holdFrom(Slot number, Optional<RejectedException> why) {
     waiting.put(number.value, number);
     lastRejection = why.isPresent() ? why : lastRejection;
   }
@@ -113,7 +113,7 @@ final class ClientSession {
   }
 
   /** Called when an attempt is sent. */
-  void sent(Number number, Server to) {
+  void sent(Slot number, Server to) {
     server = Optional.of(to);
     unsettled += number.mayHaveEffect ? 0 : 1;
     number.mayHaveEffect = true;
@@ -122,7 +122,7 @@ final class ClientSession {
   }
 
   /** Called when it is certain that no attempt of that command has had an effect. */
-  void hasNoEffect(Number number) {
+  void hasNoEffect(Slot number) {
     unsettled -= number.mayHaveEffect ? 1 : 0;
     number.mayHaveEffect = false;
     highestSent = unsettled == 0 ? 0 : highestSent;
@@ -132,12 +132,12 @@ final class ClientSession {
    * True if a later command may have taken effect. The command must then keep its old index: with a newer one, it
    * would count as new in a cluster that has forgotten the later command.
    */
-  boolean mayBeOvertaken(Number number) {
+  boolean mayBeOvertaken(Slot number) {
     return number.value < highestSent || isOvertaken(number);
   }
 
   /** True if a later command has ended, and was not rejected. */
-  boolean isOvertaken(Number number) {
+  boolean isOvertaken(Slot number) {
     return number.value < lastEffective;
   }
 
@@ -146,7 +146,7 @@ final class ClientSession {
    *
    * @param leavesGap true if the leader may not know that the command exists
    */
-  void over(Number number, boolean mayHaveEffect, boolean leavesGap) {
+  void over(Slot number, boolean mayHaveEffect, boolean leavesGap) {
     hasNoEffect(number);
     lastEffective = mayHaveEffect ? Math.max(lastEffective, number.value) : lastEffective;
     if (leavesGap) {
@@ -162,10 +162,10 @@ final class ClientSession {
     }
   }
 
-  private void resumeWithout(Number ended) {
+  private void resumeWithout(Slot ended) {
     boolean wasFirst = waiting.firstKey() == ended.value;
     waiting.remove(ended.value);
-    Map.Entry<Long, Number> first = waiting.firstEntry();
+    Map.Entry<Long, Slot> first = waiting.firstEntry();
     if (first != null && (wasFirst || first.getValue().call.isUntried())) {
       first.getValue().call.attemptSoon();
     }

@@ -5,9 +5,9 @@ import io.rafty.vertx.quorum.Quorum;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -18,13 +18,13 @@ import java.util.function.Predicate;
  */
 public final class ReplicaComparison {
 
-  private final SortedMap<String, StateFingerprint> fingerprints;
+  private final NavigableMap<String, StateFingerprint> fingerprints;
   private final Configuration configuration;
   /**
    * For each server, the servers whose state differs from its state, each with the first entry at which the difference
    * is known.
    */
-  private final SortedMap<String, Map<String, Long>> differences = new TreeMap<>();
+  private final NavigableMap<String, Map<String, Long>> differences = new TreeMap<>();
 
   private ReplicaComparison(Map<String, StateFingerprint> fingerprints, Configuration configuration) {
     this.fingerprints = new TreeMap<>(fingerprints);
@@ -43,9 +43,9 @@ public final class ReplicaComparison {
   }
 
   /** The servers that differ, each with the first entry after which this is known. */
-  public SortedMap<String, Long> diverged() {
+  public NavigableMap<String, Long> diverged() {
     boolean decided = differences.keySet().stream().anyMatch(this::lacksMajority);
-    SortedMap<String, Long> named = new TreeMap<>();
+    NavigableMap<String, Long> named = new TreeMap<>();
     differences.forEach((id, others) -> {
       if (!decided || lacksMajority(id)) {
         named.put(id, Collections.min(others.values()));

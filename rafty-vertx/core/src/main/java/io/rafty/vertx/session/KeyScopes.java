@@ -2,7 +2,6 @@ package io.rafty.vertx.session;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 

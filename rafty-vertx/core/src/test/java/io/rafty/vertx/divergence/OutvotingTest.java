@@ -54,7 +54,8 @@ class OutvotingTest {
       CommandOutcomeChecksum checksum = new CommandOutcomeChecksum();
       checksum.ofVersions(version);
       checksum.unknown(from);
-      LongStream.rangeClosed(from + 1, to).forEach(entry -> checksum.result(entry, showsOnlyDigests ? 0 : result(entry)));
+      LongStream.rangeClosed(from + 1, to)
+        .forEach(entry -> checksum.result(entry, showsOnlyDigests ? 0 : result(entry)));
       if (isLabelled) {
         checksum.markDivergedAt(5, id);
       }
@@ -68,7 +69,8 @@ class OutvotingTest {
   }
 
   private static Configuration members(List<Replica> replicas) {
-    return new Configuration("cluster", replicas.stream().map(each -> new Member(each.id, each.id, each.role)).toList());
+    return new Configuration("cluster",
+      replicas.stream().map(each -> new Member(each.id, each.id, each.role)).toList());
   }
 
   private static ReplicaComparison compare(List<Replica> replicas, Configuration members) {

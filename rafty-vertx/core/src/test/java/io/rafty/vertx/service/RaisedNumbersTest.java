@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +75,7 @@ class RaisedNumbersTest {
 
   /** Restores any earlier backup, of any cluster. In half of the runs, the first restore has a clock far ahead. */
   void noNumberIsRepeated(int seed) {
-    Random random = new Random(seed);
+    SplittableRandom random = new SplittableRandom(seed);
     Replica<Shop> server = new Replica<>(SHOP);
     List<Order> kept = new ArrayList<>();
     List<Backup> backups = new ArrayList<>(List.of(new Backup(server.snapshot(), List.of())));

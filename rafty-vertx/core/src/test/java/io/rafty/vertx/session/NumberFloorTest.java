@@ -15,7 +15,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -81,7 +81,7 @@ class NumberFloorTest {
 
   /** The servers of the new code replay the log, or begin with any snapshot of the old code, or are repaired. */
   void allServersAgree(int seed) {
-    Random random = new Random(seed);
+    SplittableRandom random = new SplittableRandom(seed);
     SessionMachine old = oneStore();
     List<Buffer> log = new ArrayList<>();
     List<Buffer> snapshots = new ArrayList<>();

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -133,11 +134,11 @@ class NumberFloorOptionsTest {
   /** Advances by a second with each reading. */
   private static final class RunningClock extends Clock {
 
-    private int readings;
+    private final AtomicInteger readings = new AtomicInteger();
 
     @Override
-    public synchronized Instant instant() {
-      return Program.NOW.plusSeconds(readings++);
+    public Instant instant() {
+      return Program.NOW.plusSeconds(readings.getAndIncrement());
     }
 
     @Override

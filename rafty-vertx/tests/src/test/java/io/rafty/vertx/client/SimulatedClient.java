@@ -69,7 +69,8 @@ public final class SimulatedClient implements Function<Buffer, Future<Buffer>>, 
     } else if (message.isStatus()) {
       return Future.succeededFuture(new AttemptResult.Answered(status(server).toBuffer(), 0));
     } else if (message.body().length() > proxyLimitBytes) {
-      return Future.succeededFuture(HttpResponses.of(message, new HttpResponses.Head(413, "", "", ""), Buffer.buffer()));
+      return Future.succeededFuture(
+        HttpResponses.of(message, new HttpResponses.Head(413, "", "", ""), Buffer.buffer()));
     }
     RouteRequest frame = message.frame();
     return server.node().endpoint()
