@@ -309,6 +309,30 @@ class ScheduledJobTest {
   }
 
   @Test
+  void aServerWhoseScheduleAlwaysFailsRunsTheStoredInstantOnTime() {
+    Server server = start(EACH_MINUTE);
+    servers.pass(5_000);
+    server.kill();
+    start(after -> null);
+    servers.pass(5 * MINUTE);
+
+    assertEquals(List.of(30L), servers.runSeconds());
+  }
+
+  @Test
+  void aFailureForATimeInThePastDoesNotHideTheLatestMissedInstant() {
+    JobSchedule withGap = after -> after.isAfter(JobServers.START.plusSeconds(200))
+      && after.isBefore(JobServers.START.plusSeconds(400)) ? null : EACH_MINUTE.next(after);
+    Server server = start(withGap);
+    servers.pass(5_000);
+    outage(server, Duration.ofMinutes(10));
+    start(withGap);
+    servers.pass(5_000);
+
+    assertEquals(List.of(10L), servers.runMinutes());
+  }
+
+  @Test
   void aScheduleThatWorksAgainMakesUpTheLatestMissedInstant() {
     AtomicBoolean extended = new AtomicBoolean();
     start(table(extended));

@@ -63,8 +63,8 @@ final class CalendarTrigger implements JobTrigger {
   /** Moves {@link #pending} past the instants that need no run, and returns it if it is due. */
   private Optional<Instant> dueInstant(JobRecord record, long now) {
     long upcoming = calendar.next(now);
-    if (!followsSchedule && record.next() != JobRecord.NO_INSTANT && record.next() <= now
-      && calendar.includes(record.next())) {
+    if (!followsSchedule && record.next() != JobRecord.NO_INSTANT
+      && (record.next() <= now || upcoming == JobCalendar.UNKNOWN) && !calendar.excludes(record.next())) {
       pending = Math.min(pending, record.next());
     }
     // This server may have been cut off during a whole pause, so it compares the number of pauses that have ended.

@@ -49,13 +49,22 @@ record JobCalendar(String label, JobSchedule schedule) {
     }).orElse(END);
   }
 
-  boolean includes(long instant) {
-    return next(instant - 1) == instant;
+  /** True if the schedule is known to lack that instant. While it fails, that is unknown. */
+  boolean excludes(long instant) {
+    long found = next(instant - 1);
+    return found != instant && found != UNKNOWN;
   }
 
-  /** The latest instant from {@code first} up to {@code now}. A binary search, because there may be millions. */
+  /**
+   * The latest instant from {@code first} up to {@code now}. A binary search, because there may be millions. It begins
+   * near {@code now}, so that it is not misled by a time in the past for which the schedule fails.
+   */
   long latest(long first, long now) {
-    long latest = first;
+    long back = 1;
+    while (now - back > first && next(now - back) > now) {
+      back *= 2;
+    }
+    long latest = now - back > first ? next(now - back) : first;
     long bound = now;
     while (latest < bound) {
       long middle = latest + (bound - latest) / 2;
@@ -82,7 +91,7 @@ record JobCalendar(String label, JobSchedule schedule) {
   }
 
   private boolean moves(long instant) {
-    return instant < UNKNOWN && next(instant - 1) != UNKNOWN && !includes(instant);
+    return instant < UNKNOWN && excludes(instant);
   }
 
   private boolean returnsItsArgument(long after) {
