@@ -29,6 +29,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code rafty recover}: a majority is lost for ever. */
 class RecoverTest {
@@ -114,6 +116,39 @@ class RecoverTest {
       lost.awaitLeader();
       assertEquals(2, servers.server(best).node().state().configuration().members().size());
     }
+  }
+
+  /** A recovery rewrites the snapshot last, so a kill leaves the snapshot of the old cluster. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anInterruptedRecoveryOfAFolderWithASnapshotIsCompleted(boolean hasWrittenItsEntries) throws IOException {
+    Path folder = temp.resolve("4");
+    Folders.write(folder, "4", 100);
+    Folders.snapshot(folder, 100, 10);
+    recoverNow(folder, name(folder)).ends(ExitCode.OK);
+    if (!hasWrittenItsEntries) {
+      Log log = FileLog.create(FolderDisk.of(folder), Folders.SEGMENT_BYTES);
+      HardState next = Folders.now(log.open()).hardState();
+      Folders.now(log.append(next, List.of(Folders.command(100, Folders.term(100)))));
+      Folders.now(log.close());
+    }
+    empty(folder.resolve("snapshots"));
+    Folders.snapshot(folder, 100, 10);
+    Program.run("verify", folder).ends(ExitCode.DAMAGED).prints(".*if 'rafty recover' was.*");
+
+    recoverNow(folder, name(folder)).ends(ExitCode.OK);
+
+    Program.run("verify", folder).ends(ExitCode.OK);
+    assertEquals("4=host4:8080@7:102", name(folder));
+  }
+
+  @Test
+  void aLaterSnapshotOfTheOldClusterIsNotTakenForAnInterruptedRecovery() throws IOException {
+    Path folder = temp.resolve("4");
+    Folders.write(folder, "4", 100);
+    recoverNow(folder, name(folder)).ends(ExitCode.OK);
+    Folders.snapshot(folder, 150, 10);
+    recoverNow(folder, "4=host4:8080@6:100").ends(ExitCode.DAMAGED);
   }
 
   @Test

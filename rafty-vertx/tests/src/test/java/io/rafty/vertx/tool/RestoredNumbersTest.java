@@ -31,6 +31,7 @@ import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.shared.SharedStateMachine;
 import io.rafty.vertx.shared.Watch;
 import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -44,6 +45,7 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -371,7 +373,32 @@ class RestoredNumbersTest {
     stop();
     folder = temp.resolve("restored");
     rafty("restore", backup.file, folder, "--id", "a", "--address", "127.0.0.1:" + port);
-    long floorIndex = rafty("log", folder, "--json").json().getLong("lastIndex");
+    assertDatabaseIsRefused(rafty("log", folder, "--json").json().getLong("lastIndex"));
+  }
+
+  @Test
+  void aDatabaseThatHasAppliedADroppedWriteIsRefused() throws IOException {
+    stop();
+    Path file;
+    try (Stream<Path> files = Files.list(folder)) {
+      file = files.filter(each -> each.toString().endsWith(".log")).max(Path::compareTo).orElseThrow();
+    }
+    long last = rafty("log", folder, "--json").json().getLong("lastIndex");
+    Log log = FileLog.create(FolderDisk.of(folder), RaftOptions.DEFAULT_SEGMENT_BYTES);
+    HardState hard = await(log.open()).hardState();
+    await(log.append(hard, List.of(new LogEntry(last + 1, hard.term(), EntryType.COMMAND, Buffer.buffer("flipped"))))
+      .eventually(log::close));
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("flipped")] ^= 1;
+    Files.write(file, bytes);
+    String survivor = rafty("recover", folder, "--offline", "--drop-damaged-write", "--dry-run").out().trim();
+    rafty("recover", folder, "--offline", "--drop-damaged-write", "--survivors", survivor, "--accept-data-loss",
+      "--reason", "bad memory");
+
+    assertDatabaseIsRefused(last + 1);
+  }
+
+  private void assertDatabaseIsRefused(long lastApplied) {
     StateMachine database = new StateMachine() {
 
       @Override
@@ -381,7 +408,7 @@ class RestoredNumbersTest {
 
       @Override
       public Future<Long> lastApplied() {
-        return Future.succeededFuture(floorIndex);
+        return Future.succeededFuture(lastApplied);
       }
     };
     Throwable refusal = await(vertx.deployVerticle(RaftVerticle.create(options(), database))

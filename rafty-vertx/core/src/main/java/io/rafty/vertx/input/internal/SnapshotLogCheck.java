@@ -2,7 +2,9 @@ package io.rafty.vertx.input.internal;
 
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.TermRun;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
@@ -25,7 +27,35 @@ public final class SnapshotLogCheck {
     return newest.map(meta -> meta.configuration().clusterId()).filter(cluster -> !cluster.equals(log.clusterId()))
       .map(cluster -> new Mismatch("the newest snapshot belongs to cluster " + cluster + ", but the log "
         + (log.fresh() ? "is empty" : "belongs to cluster " + log.clusterId()),
-        "restore the log that belongs to the snapshot"));
+        (isOfReplacedCluster(newest, log) ? "if 'rafty recover' was interrupted, run it again. Otherwise, " : "")
+          + "restore the log that belongs to the snapshot"));
+  }
+
+  /** True if the cluster of the log has replaced that of the snapshot. A recovery rewrites the snapshot last. */
+  public static boolean isOfReplacedCluster(Optional<SnapshotMeta> newest, HardState log) {
+    return newest.map(meta -> meta.configuration().clusterId())
+      .filter(old -> !old.equals(log.clusterId()) && log.clusterId().endsWith(HardState.successorSuffix(old)))
+      .isPresent();
+  }
+
+  /**
+   * The last entry that a database can have applied. The entries of a restore or a recovery do not count until their
+   * server has been a candidate: a database that has such an index has it from the old cluster.
+   */
+  public static long lastApplicable(Optional<SnapshotMeta> newest, RecoveredLog log) {
+    if (isJustRestored(newest, log.hardState())) {
+      return newest.orElseThrow().lastIncludedIndex();
+    }
+    // Only a recovery begins a term with a change of members.
+    long term = log.hardState().term();
+    return log.configurations().stream()
+      .filter(entry -> hasNotVotedInSuccessor(log.hardState()) && entry.term() == term
+        && TermRun.termAt(entry.index() - 1, log.termRuns(), log.baseTerm()) < term)
+      .map(entry -> entry.index() - 1).findAny().orElse(log.lastIndex());
+  }
+
+  private static boolean hasNotVotedInSuccessor(HardState log) {
+    return log.clusterId().contains(HardState.successorSuffix("")) && log.votedFor().equals(ServerId.NONE);
   }
 
   /**
@@ -33,7 +63,7 @@ public final class SnapshotLogCheck {
    * at most the entry that raises the numbers follows the snapshot.
    */
   public static boolean isJustRestored(Optional<SnapshotMeta> newest, HardState log) {
-    return log.clusterId().contains(HardState.successorSuffix("")) && log.votedFor().equals(ServerId.NONE)
+    return hasNotVotedInSuccessor(log)
       && newest.filter(meta -> meta.lastIncludedTerm() == log.term() && meta.configuration().everybody().stream()
         .allMatch(member -> member.serverId().equals(log.server()))).isPresent();
   }

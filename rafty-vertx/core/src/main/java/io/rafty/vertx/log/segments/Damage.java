@@ -18,14 +18,19 @@ public final class Damage {
     + " together with this folder. If that is lost, " + REJOIN;
   public static final String REPLACE = "leave the file as it is, and " + REJOIN;
 
-  public static final String DROP = ". If no such server exists, and only the last write is damaged, 'rafty recover"
+  private static final String DROP = ". If no such server exists, and only the last write is damaged, 'rafty recover"
     + " --drop-damaged-write' continues without it";
 
   private Damage() {
   }
 
+  /** The further advice for damage that may be in the last write of the log. Empty for the hard state. */
+  public static String drop(String file) {
+    return HardStateFile.NAMES.contains(file) ? "" : DROP;
+  }
+
   public static CorruptLogException at(Disk disk, String file, long offset, String what) {
-    return damaged("The log in ", disk, file, offset, what, REJOIN + DROP);
+    return damaged("The log in ", disk, file, offset, what, REJOIN + drop(file));
   }
 
   public static CorruptLogException ofSnapshot(Disk disk, String file, long offset, String what) {
@@ -41,7 +46,8 @@ public final class Damage {
   public static CorruptLogException ofJournal(Disk journal, CorruptLogException found) {
     return new CorruptLogException("The journal in " + journal.describe() + " is damaged: file " + found.file()
       + ", offset " + found.offset() + ": " + found.what() + ". Groups that need it do not start with their data;"
-      + " the others run without it. To continue, " + REJOIN + DROP, found.file(), found.offset(), found.what());
+      + " the others run without it. To continue, " + REJOIN + drop(found.file()), found.file(), found.offset(),
+      found.what());
   }
 
   public static LogUnavailableException withoutJournal(Disk disk) {

@@ -123,7 +123,7 @@ public final class DamagedLog {
         findings.add(new Finding(Finding.Severity.DAMAGE, gap.place.file, gap.place.offset, range(gap)
           + (gap.from == gap.to ? " was durable, but is" : " were durable, but are") + " now damaged or missing",
           range(gap) + " on this server; other servers may still have " + (gap.from == gap.to ? "it" : "them"),
-          Damage.REPLACE));
+          Damage.REPLACE + (gap.from < lastBegin ? "" : Damage.drop(gap.place.file))));
       }
     }
   }

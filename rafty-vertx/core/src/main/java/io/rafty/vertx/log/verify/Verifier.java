@@ -47,7 +47,9 @@ public final class Verifier {
     STOPPED,
     /** Without the journal, which changes too fast while the log is in use. */
     RUNNING,
-    /** As after {@link DamagedWrite#drop}. */
+    /** Accepts the snapshot of the replaced cluster, which an interrupted recovery leaves. */
+    RECOVERY,
+    /** The same, and as after {@link DamagedWrite#drop}. */
     WITHOUT_DAMAGED_WRITE
   }
 
@@ -195,7 +197,7 @@ public final class Verifier {
       configurations(entries);
     } catch (CorruptLogException e) {
       findings.add(new Finding(Severity.DAMAGE, Journal.FOLDER + "/" + e.file(), e.offset(), e.what(), later,
-        Damage.REPLACE));
+        Damage.REPLACE + Damage.drop(e.file())));
     }
   }
 
@@ -239,7 +241,8 @@ public final class Verifier {
     if (findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
       findings.add(new Finding(Severity.DAMAGE, refusal.file(), refusal.offset(), refusal.what(),
         refusal.file().equals(HardStateFile.NAME) ? "term and vote"
-          : "the last writes on this server; other servers may have them", Damage.REPLACE + Damage.DROP));
+          : "the last writes on this server; other servers may have them",
+        Damage.REPLACE + Damage.drop(refusal.file())));
     }
   }
 
@@ -286,7 +289,8 @@ public final class Verifier {
       misfit(gap, snapshots.isPresent() ? "" : " in this place: if it is elsewhere, name its folder",
         "entries " + (covered + 1) + " to " + base.index()));
     Optional<Mismatch> foreign = SnapshotLogCheck.otherCluster(newest, hard);
-    if (foreign.isPresent()) {
+    boolean recovers = mode == Mode.RECOVERY || mode == Mode.WITHOUT_DAMAGED_WRITE;
+    if (foreign.isPresent() && !(recovers && SnapshotLogCheck.isOfReplacedCluster(newest, hard))) {
       misfit(foreign.get(), "", "everything, while this log and this snapshot are in the same folder");
       return;
     }

@@ -212,16 +212,14 @@ final class NodeStartup {
     RecoveredLog recovered = newer.map(meta -> replaced(meta, found)).orElse(found);
     Supplier<Future<Void>> replaceLog = () -> newer.isEmpty() ? Future.succeededFuture()
       : context.log().compact(recovered.baseIndex(), recovered.baseTerm());
-    // a database that has the entry after a backup is that of the old cluster
-    long last = SnapshotLogCheck.isJustRestored(snapshot, found.hardState())
-      ? snapshot.orElseThrow().lastIncludedIndex() : recovered.lastIndex();
+    long last = SnapshotLogCheck.lastApplicable(snapshot, recovered);
     return step("open() or lastApplied() of the state machine", context.machine()::lastApplied).compose(lastApplied -> {
       if (!repair.resumes(recovered, snapshot, lastApplied) && (lastApplied < 0 || lastApplied > last)) {
         String what = "the state machine reports that it has applied entry " + lastApplied + ", but the log ends with"
           + " entry " + last;
         throw lastApplied < 0 ? new LogUnavailableException(what + ": it must report 0 for an empty state")
-          : mismatch(what, "they do not belong together. Put back the data folder of this database, or, after"
-            + " 'rafty restore', move the database aside");
+          : mismatch(what, "they do not belong together. Put back the data folder of this database. After 'rafty"
+            + " restore', or a recovery that has dropped a write, move the database aside");
       }
       return snapshot.isEmpty() ? Future.succeededFuture(0L) : repair.beforeRestore().compose(intact -> {
         hasState = true;

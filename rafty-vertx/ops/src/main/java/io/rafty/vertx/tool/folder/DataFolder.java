@@ -41,11 +41,11 @@ public record DataFolder(Path log, Path snapshots, String prefix) {
 
   /** Reads and checks all files, with a progress bar. */
   public FolderReport verify(ToolContext context, boolean progress) throws IOException {
-    return verify(context, progress, false);
+    return verify(context, progress, Mode.STOPPED);
   }
 
-  /** With {@code dropsDamagedWrite}, reports what is left without a damaged last write of the log or the journal. */
-  public FolderReport verify(ToolContext context, boolean progress, boolean dropsDamagedWrite) throws IOException {
+  /** The mode applies to the log and the journal, unless a running server uses the journal. */
+  public FolderReport verify(ToolContext context, boolean progress, Mode mode) throws IOException {
     requireOneLog();
     try (ProgressBar bar = new ProgressBar(context.err(), progress && context.terminal(), "Reading",
       bytes(log) + bytes(snapshots))) {
@@ -54,8 +54,8 @@ public record DataFolder(Path log, Path snapshots, String prefix) {
         ? Optional.of(FolderDisk.readOnly(snapshots, bar::add)) : Optional.empty();
       Optional<Disk> journal = journal();
       try {
-        return Verifier.verify(logDisk, snapshotDisk, prefix, journal, journal.isPresent() && inUse() ? Mode.RUNNING
-          : dropsDamagedWrite ? Mode.WITHOUT_DAMAGED_WRITE : Mode.STOPPED);
+        return Verifier.verify(logDisk, snapshotDisk, prefix, journal,
+          journal.isPresent() && inUse() ? Mode.RUNNING : mode);
       } finally {
         logDisk.close();
         snapshotDisk.ifPresent(Disk::close);

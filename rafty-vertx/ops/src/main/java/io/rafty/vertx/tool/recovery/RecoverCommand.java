@@ -2,10 +2,12 @@ package io.rafty.vertx.tool.recovery;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
+import io.rafty.vertx.input.internal.SnapshotLogCheck;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.files.Finding.Severity;
 import io.rafty.vertx.log.verify.FolderReport;
+import io.rafty.vertx.log.verify.Verifier.Mode;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.session.NumberFloor;
 import io.rafty.vertx.tool.folder.AuditLog;
@@ -106,11 +108,19 @@ public final class RecoverCommand implements Callable<Integer> {
     if (folder.inUse()) {
       throw new ToolException(ExitCode.IN_USE, "a running server uses " + place + ": stop it first");
     }
-    FolderReport found = folder.verify(context, !noProgress);
+    FolderReport found = folder.verify(context, !noProgress, Mode.RECOVERY);
     boolean drops = dropDamagedWrite && found.worst() == Severity.DAMAGE;
-    FolderReport report = drops ? folder.verify(context, !noProgress, true) : found;
-    Survivor self = RecoveryPlan.name(report);
+    FolderReport report = drops ? folder.verify(context, !noProgress, Mode.WITHOUT_DAMAGED_WRITE) : found;
     Optional<JsonObject> before = earlier(report);
+    boolean hasOldSnapshot = SnapshotLogCheck.isOfReplacedCluster(report.snapshot(), report.hardState());
+    if (report.worst() == Severity.DAMAGE || (hasOldSnapshot && before.filter(recovery ->
+      report.snapshot().orElseThrow().lastIncludedIndex() <= recovery.getLong("lastIndex")).isEmpty())) {
+      throw new ToolException(ExitCode.DAMAGED, "the folder is damaged, and cannot be recovered: 'rafty verify' says"
+        + " where. " + (drops ? "The damage is not only in the last write. " : "") + "Recover another survivor, or"
+        + " restore a backup" + (drops ? "" : ". If only the last write is damaged, and no other server has it, add"
+        + " --drop-damaged-write"));
+    }
+    Survivor self = RecoveryPlan.name(report);
     boolean complete = report.configuration().clusterId().equals(report.hardState().clusterId());
     boolean interrupted = !complete && before.isPresent();
     if (!offline) {
@@ -121,14 +131,17 @@ public final class RecoverCommand implements Callable<Integer> {
       format.print(context.out(), result, out -> out.println(self.toString()));
       return ExitCode.OK.number();
     }
-    if (complete && before.isPresent() && before.get().getJsonArray("survivors").equals(texts(named))) {
+    if (complete && before.isPresent()
+      && (hasOldSnapshot || before.get().getJsonArray("survivors").equals(texts(named)))) {
       if (!dryRun) {
         change(folder, () -> folder.relabelSnapshot(report.hardState().clusterId()));
       }
-      format.print(context.out(), result.put("after", report.configuration().toJson()),
+      format.print(context.out(),
+        result.put("changed", hasOldSnapshot && !dryRun).put("after", report.configuration().toJson()),
         out -> out.println("This recovery was done before, at " + before.get().getString("time") + " by "
           + before.get().getString("operator") + ": cluster " + report.hardState().clusterId()
-          + ". Nothing was changed."));
+          + (hasOldSnapshot ? ". It was interrupted" + (dryRun ? ": run it without --dry-run." : ", and is complete now.")
+          : ". Nothing was changed.")));
       return ExitCode.OK.number();
     }
     RecoveryPlan plan = RecoveryPlan.of(report, named, interrupted, drops,
@@ -255,7 +268,7 @@ public final class RecoverCommand implements Callable<Integer> {
     out.println("kept              everything up to entry " + self.index() + ", the last one of term " + self.term());
     List<Member> lost = plan.before().everybody().stream().filter(member -> !ids.contains(member.id())).toList();
     if (drops) {
-      out.println("dropped           the damaged last write of this server. Its file is kept");
+      out.println("dropped           the damaged last write, if it has entries of this log. Its file is kept");
     }
     if (!lost.isEmpty()) {
       out.println("lost              entries stored only on: " + names(lost));
@@ -267,6 +280,10 @@ public final class RecoverCommand implements Callable<Integer> {
     out.println("                  3. Never start a server again with a folder of the old cluster:");
     out.println("                     a majority of them would accept writes as a second cluster (split brain).");
     out.println();
+    if (drops) {
+      out.println("If the database of a DiskStateMachine has applied the dropped write, the server does not start.");
+      out.println("Then move the database aside. If the server cannot rebuild it, restore a backup.");
+    }
     NumberFloorOptions.explain(numbers, out);
   }
 }

@@ -4,7 +4,6 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.log.files.Finding.Severity;
 import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.spi.EntryType;
@@ -35,11 +34,6 @@ public record RecoveryPlan(List<Survivor> survivors, Survivor self, Configuratio
   /** The server of a folder, as the operator must name it. */
   public static Survivor name(FolderReport report) {
     HardState hard = report.hardState();
-    if (report.worst() == Severity.DAMAGE) {
-      throw new ToolException(ExitCode.DAMAGED, "the folder is damaged, and cannot be recovered: 'rafty verify' says"
-        + " where. Recover another survivor, or restore a backup. If only the last write is damaged, and no other"
-        + " server has it, add --drop-damaged-write");
-    }
     if (hard.fresh() || report.configuration().equals(Configuration.NONE)) {
       throw new ToolException(ExitCode.NO_INPUT, "the folder does not belong to a member of a cluster");
     }
