@@ -1,5 +1,6 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.safecalls.Failures;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
@@ -34,7 +35,7 @@ public interface Codec<T> {
     try {
       return Objects.requireNonNull(decode(bytes), "it decodes to null");
     } catch (Exception e) {
-      throw new CommandFailedException("the command cannot be read: " + e.getMessage(), true);
+      throw new CommandFailedException("the command cannot be read: " + Failures.message(e), true);
     }
   }
 

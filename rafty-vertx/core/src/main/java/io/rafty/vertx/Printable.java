@@ -2,7 +2,10 @@ package io.rafty.vertx;
 
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.safecalls.Failures;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +70,7 @@ public final class Printable {
 
   /**
    * The failure itself, or a copy if it is not safe to log. The copy has short texts without invisible characters, and
-   * only the first 16 of the failure, its causes and their suppressed exceptions.
+   * only the first 16 of the failure, its causes and their suppressed exceptions, each once.
    */
   public static Throwable of(Throwable failure) {
     Copier copier = new Copier();
@@ -77,27 +80,29 @@ public final class Printable {
 
   private static final class Copier {
 
-    private int copied;
+    private final Set<Throwable> copied = Collections.newSetFromMap(new IdentityHashMap<>());
     private boolean differs;
 
     private Throwable copy(Throwable failure) {
-      copied++;
+      copied.add(failure);
       String text = of(Failures.describe(failure));
-      differs |= !text.equals(ExceptionSafeCalls.value(failure::toString, ""));
-      Throwable cause = failure.getCause();
-      Throwable copy = new Shown(text, cause != null && hasRoom() ? copy(cause) : null);
-      copy.setStackTrace(failure.getStackTrace());
+      differs |= !text.equals(ExceptionSafeCalls.value(failure::toString, ""))
+        || ExceptionSafeCalls.run(failure::getCause).isPresent();
+      Throwable cause = Failures.cause(failure);
+      Throwable copy = new Shown(text, cause != null && hasRoomFor(cause) ? copy(cause) : null);
+      differs |= ExceptionSafeCalls.run(() -> copy.setStackTrace(failure.getStackTrace())).isPresent();
       for (Throwable suppressed : failure.getSuppressed()) {
-        if (hasRoom()) {
+        if (hasRoomFor(suppressed)) {
           copy.addSuppressed(copy(suppressed));
         }
       }
       return copy;
     }
 
-    private boolean hasRoom() {
-      differs |= copied == Failures.MAX_EXCEPTIONS;
-      return copied < Failures.MAX_EXCEPTIONS;
+    private boolean hasRoomFor(Throwable next) {
+      boolean hasRoom = copied.size() < Failures.MAX_EXCEPTIONS && !copied.contains(next);
+      differs |= !hasRoom;
+      return hasRoom;
     }
   }
 

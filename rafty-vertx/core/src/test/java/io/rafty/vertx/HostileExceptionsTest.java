@@ -40,7 +40,7 @@ class HostileExceptionsTest {
     Throwable inner = new IllegalStateException("inner");
     Throwable outer = new IllegalStateException("outer", inner);
     inner.initCause(outer);
-    assertEquals(Failures.MAX_EXCEPTIONS, exceptionsIn(logged(outer)));
+    assertEquals(2, exceptionsIn(logged(outer)));
     assertFalse(SnapshotStore.mayWorkLater(outer));
   }
 
@@ -80,6 +80,23 @@ class HostileExceptionsTest {
     };
     assertEquals(recursive.getClass().getName(), Printable.of(recursive).toString());
     assertEquals(recursive.getClass().getName(), Statuses.bodyOf(recursive).getString("reason"));
+  }
+
+  @Test
+  void anExceptionWhoseCauseAndStackTraceCannotBeReadIsLoggedWithoutThem() {
+    Throwable failure = new IllegalStateException("own text") {
+      @Override
+      public Throwable getCause() {
+        throw new UnsupportedOperationException();
+      }
+
+      @Override
+      public StackTraceElement[] getStackTrace() {
+        throw new UnsupportedOperationException();
+      }
+    };
+    assertTrue(logged(new IOException("outer", failure)).contains("own text"));
+    assertEquals(List.of(failure), Failures.causes(failure).toList());
   }
 
   @Test

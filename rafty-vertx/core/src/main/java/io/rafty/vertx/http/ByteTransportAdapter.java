@@ -16,6 +16,7 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.safecalls.PendingPeerResponses;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.RaftRequests;
@@ -46,7 +47,7 @@ final class ByteTransportAdapter implements Peer {
   static Future<Buffer> handle(RaftRequests node, Buffer request) {
     return ExceptionSafeCalls.call(() -> perform(node, RaftCall.of(request), request)).otherwise(failure ->
       WireMessageType.FAILURE.encode(WireFailure.of(failure instanceof MalformedMessageException
-        ? new RejectedException(RejectedException.Reason.MALFORMED, String.valueOf(failure.getMessage())) : failure)));
+        ? new RejectedException(RejectedException.Reason.MALFORMED, Failures.message(failure)) : failure)));
   }
 
   private static <Q, A> Future<Buffer> perform(RaftRequests node, RaftCall<Q, A> call, Buffer request) {

@@ -3,6 +3,7 @@ package io.rafty.vertx.message;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.safecalls.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -54,7 +55,7 @@ public record CommandResponse(Outcome outcome, Buffer result, RejectedException.
         rejected.leaderId());
     }
     return new CommandResponse(Outcome.UNKNOWN, Buffer.buffer(), RejectedException.Reason.NONE,
-      String.valueOf(failure.getMessage()), Member.NO_ID);
+      Failures.message(failure), Member.NO_ID);
   }
 
   /** The response as a Future, which fails with {@link RejectedException} or {@link UnknownOutcomeException}. */

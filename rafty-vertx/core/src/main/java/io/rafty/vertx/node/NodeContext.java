@@ -3,6 +3,7 @@ package io.rafty.vertx.node;
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.safecalls.PendingCallTracker;
 import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
@@ -192,7 +193,7 @@ public final class NodeContext {
   /** Calls code that the node cannot do without: a failure stops the node, with {@code failure} as the reason. */
   public <T> void demand(String method, Supplier<Future<T>> question, Consumer<T> success, String failure) {
     ask(method, question, success, cause -> {
-      throw new NodeFailedException(failure + ": " + cause.getMessage(), cause);
+      throw new NodeFailedException(failure + ": " + Failures.message(cause), cause);
     });
   }
 

@@ -25,7 +25,16 @@ public final class Failures {
 
   /** The failure and its causes, the outermost first. Empty for null. */
   public static Stream<Throwable> causes(@Nullable Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_EXCEPTIONS);
+    return Stream.iterate(failure, Objects::nonNull, Failures::cause).limit(MAX_EXCEPTIONS);
+  }
+
+  /** The direct cause of a failure; null if it has none, or fails to return it. */
+  public static @Nullable Throwable cause(Throwable failure) {
+    try {
+      return failure.getCause();
+    } catch (Throwable thrown) {
+      return null;
+    }
   }
 
   /** The class and the shortened message of a failure, or only its class if it fails to describe itself. */

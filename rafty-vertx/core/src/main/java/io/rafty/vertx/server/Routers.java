@@ -8,6 +8,7 @@ import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Security;
 import io.rafty.vertx.http.Statuses;
 import io.rafty.vertx.http.access.AccessRule;
+import io.rafty.vertx.node.Env;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -54,7 +55,9 @@ public record Routers(Router peers, Router clients) {
       }
       Statuses.fail(context, mistake(status, context));
     }));
-    return router;
+    // Vert.x would log the failure in full. It still sends the response.
+    return router.uncaughtErrorHandler(context -> Env.of(vertx).log(Env.Level.ERROR, "a route has failed with status "
+      + context.statusCode(), Optional.ofNullable(context.failure())));
   }
 
   /** A route of the application may have failed with a reason of its own. */

@@ -10,6 +10,7 @@ import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.builtin.NumberSource;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.JsonPrefixChecksum;
@@ -250,7 +251,7 @@ final class TransactionalServiceStateMachine<S, E>
    * @param request "command" or "query"
    */
   private static CommandFailedException refusal(String request, Exception failure) {
-    String why = "the " + request + " cannot be read: " + failure.getMessage();
+    String why = "the " + request + " cannot be read: " + Failures.message(failure);
     if (failure instanceof InvalidInputException invalid && (invalid.kind() == InvalidInputException.Kind.UNSAFE
       || invalid.kind() == InvalidInputException.Kind.TOO_LARGE)) {
       return new CommandFailedException(invalid.status(), "", why);
@@ -323,7 +324,7 @@ final class TransactionalServiceStateMachine<S, E>
     } catch (Exception e) {
       throw e instanceof CommandFailedException own ? own
         : e instanceof UnknownJsonNameException ? new CommandFailedException(Service.UNKNOWN_COMMAND,
-          "the query cannot be read: " + e.getMessage()) : refusal("query", e);
+          "the query cannot be read: " + Failures.message(e)) : refusal("query", e);
     }
   }
 
@@ -630,7 +631,7 @@ final class TransactionalServiceStateMachine<S, E>
 
   /** Returns the exception for data that cannot be read. May be called on any thread. */
   private RuntimeException explained(RuntimeException failure, ServiceMetadata ofData) {
-    String why = String.valueOf(failure.getMessage());
+    String why = Failures.message(failure);
     return failure instanceof BrokenKeyException ? schemaCheck.unreadable(why, failure.getCause(), ofData)
       : schemaCheck.tooOld(why, failure, ofData).map(RuntimeException.class::cast).orElse(failure);
   }
@@ -739,7 +740,7 @@ final class TransactionalServiceStateMachine<S, E>
       return Future.succeededFuture();
     }
     return Future.failedFuture(failure instanceof UnknownJsonNameException
-      ? new IllegalArgumentException(failure.getMessage() + ". " + RemovedNames.ADVICE, failure) : failure);
+      ? new IllegalArgumentException(Failures.message(failure) + ". " + RemovedNames.ADVICE, failure) : failure);
   }
 
   /** Validates a command on the leader, before it is logged. An accepted command means the same in later versions. */

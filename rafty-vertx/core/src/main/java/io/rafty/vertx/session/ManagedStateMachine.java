@@ -9,6 +9,7 @@ import io.rafty.vertx.builtin.NumberSource;
 import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.input.internal.SnapshotLogCheck;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
@@ -192,7 +193,8 @@ final class ManagedStateMachine {
       ? new OutdatedServerException("this server needs a newer version: all members have reached version " + all
         + " of "
         + describe() + ", but this server has version " + version, thrown)
-      : new IllegalStateException("versionReached(" + all + ") of " + describe() + " has failed: " + thrown, thrown));
+      : new IllegalStateException("versionReached(" + all + ") of " + describe() + " has failed: "
+        + Failures.describe(thrown), thrown));
     checkCompatibility();
   }
 
@@ -298,7 +300,7 @@ final class ManagedStateMachine {
     // retried on the next leader
     return ExceptionSafeCalls.pass(decode, command).map(thrown -> thrown instanceof CommandFailedException refusal
       ? refusal
-      : new CommandFailedException("the command cannot be read: " + thrown));
+      : new CommandFailedException("the command cannot be read: " + Failures.describe(thrown)));
   }
 
   /**

@@ -18,6 +18,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.WrittenLog;
+import io.rafty.vertx.safecalls.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -150,6 +151,21 @@ class FirstMistakesTest {
     deploy(verticle(ECHO).routes((router, node) ->
       router.get("/seat").handler(context -> context.fail(new HttpException(400, "name a row")))));
     assertEquals("name a row", get("/seat").getString("reason"));
+  }
+
+  @Test
+  void theExceptionOfARouteIsLoggedWithinBounds() {
+    List<Throwable> logged = new CopyOnWriteArrayList<>();
+    logger.setFilter(line -> line.getThrown() == null || !logged.add(line.getThrown()));
+    deploy(verticle(ECHO).routes((router, node) ->
+      router.get("/seat").handler(context -> context.fail(new IllegalStateException("x".repeat(900_000))))));
+
+    int status = await(http.request(HttpMethod.GET, port, "127.0.0.1", "/seat")
+      .compose(request -> request.send().map(response -> response.statusCode())));
+
+    assertEquals(500, status);
+    assertEquals(1, logged.size());
+    assertTrue(logged.get(0).toString().length() <= Failures.MAX_TEXT_CHARS);
   }
 
   private RaftVerticle verticle(StateMachine machine) {

@@ -38,6 +38,7 @@ import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.MigratedCommand;
 import io.rafty.vertx.spi.JobMeasurement;
@@ -187,7 +188,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
       return;
     }
     close();
-    announcer.ended(Objects.requireNonNullElseGet(failure.getMessage(), failure::toString), failure);
+    announcer.ended(Failures.message(failure), failure);
     release().onComplete(released -> {
       started.tryFail(failure);
       ended.tryFail(failure);
@@ -275,7 +276,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     if (lifecycle == Lifecycle.STARTING || lifecycle == Lifecycle.RUNNING) {
       close();
       try {
-        end("failed: " + cause.getMessage(), cause);
+        end("failed: " + Failures.message(cause), cause);
         ExceptionSafeCalls.run(() -> lines.failed(cause));
       } finally {
         // neither a disk that does not answer nor a lack of memory may prevent the server from being restarted

@@ -1,6 +1,7 @@
 package io.rafty.vertx.node.peers;
 
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.safecalls.Failures;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -63,7 +64,7 @@ final class PeerFailureReporter {
     if (reportedMethod.isEmpty() || now - reportedAt >= context.callTimeout()) {
       reportedMethod = method;
       reportedAt = now;
-      condition.accept(what + ": " + cause);
+      condition.accept(what + ": " + Failures.describe(cause));
     }
     if (logged.add(method + cause.getClass().getName())) {
       context.lines().trouble(what, cause);

@@ -25,6 +25,7 @@ import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -310,7 +311,7 @@ public final class Peers implements NodeLoopParticipant {
     }, failure -> {
       if (commands.end(call)) {
         promise.fail(new UnknownOutcomeException("the connection to the leader at " + address
-          + " failed; the request may still take effect: " + failure.getMessage()));
+          + " failed; the request may still take effect: " + Failures.message(failure)));
       }
     });
     return promise.future();

@@ -7,6 +7,7 @@ import io.rafty.vertx.node.repair.DataFolderRepairOperations.QuarantineFolder;
 import io.rafty.vertx.node.repair.DataFolderRepairOperations.Stage;
 import io.rafty.vertx.node.repair.StartupRepair.Rejoin;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -97,7 +98,8 @@ final class DataQuarantine {
     return context.step(context::whenCallsHaveEnded).compose(idle -> context.step(context.machine()::stored))
       .compose(stored -> stored == 0 || permit.stateIsKept() ? Future.succeededFuture(stored > 0)
         : copy(quarantine.database(), new SnapshotMeta(stored, 1, permit.members(), 1))
-          .recover(cause -> Future.failedFuture("its database cannot be copied: " + cause.getMessage() + ". To repair"
+          .recover(cause -> Future.failedFuture("its database cannot be copied: " + Failures.message(cause)
+            + ". To repair"
             + " it by hand, " + StartupRepair.BY_HAND))
           .compose(kept -> again.get()).map(true));
   }

@@ -12,6 +12,7 @@ import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -205,7 +206,7 @@ public final class DiskDamageRepair implements NodeLoopParticipant {
   /** Stops the node unless the failure comes from the disk. Any other failure is a bug, which no snapshot would fix. */
   private static void requireDamage(String part, Throwable cause) {
     if (!(cause instanceof CorruptLogException) && !SnapshotStore.mayWorkLater(cause)) {
-      throw new NodeFailedException("the " + part + " cannot be read: " + cause.getMessage(), cause);
+      throw new NodeFailedException("the " + part + " cannot be read: " + Failures.message(cause), cause);
     }
   }
 

@@ -3,6 +3,7 @@ package io.rafty.vertx.node.snapshots;
 import io.rafty.vertx.NodeVitals.SnapshotTransfer;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -61,7 +62,7 @@ final class Compaction {
     newestMeta = Optional.of(meta);
     if (context.options().getEraseWithin() > 0) {
       context.ask("Log.eraseOnCompaction()", context.log()::eraseOnCompaction, done -> eraseFailure = Optional.empty(),
-        cause -> eraseFailure = Optional.of(String.valueOf(cause.getMessage())));
+        cause -> eraseFailure = Optional.of(Failures.message(cause)));
     }
   }
 

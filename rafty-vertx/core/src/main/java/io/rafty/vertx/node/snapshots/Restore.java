@@ -7,6 +7,7 @@ import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.memory.StateQuotaSizes;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -47,7 +48,7 @@ public final class Restore implements ChunkSource {
   public static void run(NodeContext context, Consumer<String> progress, Consumer<Long> success,
                          Consumer<Throwable> failure) {
     Consumer<Throwable> failed = cause -> failure.accept(cause instanceof CorruptLogException ? cause
-      : new NodeFailedException("the snapshot cannot be restored: " + cause.getMessage(), cause));
+      : new NodeFailedException("the snapshot cannot be restored: " + Failures.message(cause), cause));
     context.ask("SnapshotStore.newest()", context.store()::newest, found -> {
       SnapshotStore.Reader reader = found.orElseThrow(() -> new IllegalStateException("the snapshot is gone"));
       Restore chunks = new Restore(context, reader, progress);

@@ -20,6 +20,7 @@ import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -158,9 +159,9 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
    */
   void storeFailed(String what, Throwable cause) {
     if (!SnapshotStore.mayWorkLater(cause)) {
-      throw new NodeFailedException(what + ": " + cause.getMessage(), cause);
+      throw new NodeFailedException(what + ": " + Failures.message(cause), cause);
     }
-    warn(what, String.valueOf(cause.getMessage()));
+    warn(what, Failures.message(cause));
   }
 
   /** Reports that a snapshot was abandoned, although a later attempt may succeed. */
@@ -340,7 +341,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
       }, "the restored state could not be made durable");
     }, cause -> {
       throw cause instanceof NodeFailedException failure ? failure
-        : new NodeFailedException(String.valueOf(cause.getMessage()), cause);
+        : new NodeFailedException(Failures.message(cause), cause);
     });
   }
 }

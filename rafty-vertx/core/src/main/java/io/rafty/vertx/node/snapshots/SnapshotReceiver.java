@@ -5,6 +5,7 @@ import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -179,7 +180,7 @@ final class SnapshotReceiver {
     busy = false;
     unable = true;
     endIncoming();
-    core.snapshots().refuse(call, "this server could not store the snapshot: " + cause.getMessage());
+    core.snapshots().refuse(call, "this server could not store the snapshot: " + Failures.message(cause));
     writers.release();
     owner.storeFailed("the leader's snapshot could not be stored", cause);
     next();

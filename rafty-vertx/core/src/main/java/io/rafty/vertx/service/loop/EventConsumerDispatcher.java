@@ -4,6 +4,7 @@ import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.Promise;
 import java.util.Optional;
@@ -207,7 +208,7 @@ final class EventConsumerDispatcher {
   private Optional<String> whyStuck(PendingBackgroundWork.ConsumerState state) {
     Throwable cause = failure.orElse(null);
     if (event > 0 && cause instanceof BlockedConsumerException && current == null) {
-      return Optional.of("is not called, because " + cause.getMessage());
+      return Optional.of("is not called, because " + Failures.message(cause));
     } else if (event == 0 || context.now() - firstCallAt < REPORT_AFTER_MILLIS) {
       return Optional.empty();
     } else if (state.threadShortage().isPresent()) {
@@ -216,7 +217,7 @@ final class EventConsumerDispatcher {
     String check = ": check the system that it calls, and the log of this server. ";
     String skip = "'rafty consumers' shows the event, and can skip it";
     if (cause instanceof TimeLimitException) {
-      return Optional.of("keeps failing at event " + event + " (" + cause.getMessage() + ")" + check
+      return Optional.of("keeps failing at event " + event + " (" + Failures.message(cause) + ")" + check
         + "If the work needs more time, pass a longer time limit to Service.consumer. " + skip);
     } else if (cause != null && !(cause instanceof BlockedConsumerException)) {
       return Optional.of("keeps failing at event " + event + " (" + cause.getClass().getName() + ")" + check + skip);

@@ -140,8 +140,8 @@ public final class RecoverCommand implements Callable<Integer> {
         result.put("changed", hasOldSnapshot && !dryRun).put("after", report.configuration().toJson()),
         out -> out.println("This recovery was done before, at " + before.get().getString("time") + " by "
           + before.get().getString("operator") + ": cluster " + report.hardState().clusterId()
-          + (hasOldSnapshot ? ". It was interrupted" + (dryRun ? ": run it without --dry-run." : ", and is complete now.")
-          : ". Nothing was changed.")));
+          + (!hasOldSnapshot ? ". Nothing was changed."
+          : ". It was interrupted" + (dryRun ? ": run it without --dry-run." : ", and is complete now."))));
       return ExitCode.OK.number();
     }
     RecoveryPlan plan = RecoveryPlan.of(report, named, interrupted, drops,

@@ -1,6 +1,7 @@
 package io.rafty.vertx.shared.access;
 
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.safecalls.Failures;
 import java.util.Optional;
 
 /**
@@ -25,7 +26,7 @@ final class RejectedWriteLogger {
     if (env.now() < quietUntil) {
       unreported++;
     } else {
-      env.log(Env.Level.WARNING, "shared data: " + target + " was rejected: " + failure.getMessage()
+      env.log(Env.Level.WARNING, "shared data: " + target + " was rejected: " + Failures.message(failure)
         + (unreported == 0 ? "" : " (and " + unreported + " more since the last such line)"), Optional.empty());
       quietUntil = env.now() + QUIET_MILLIS;
       unreported = 0;

@@ -4,6 +4,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.shared.SharedDataException.Reason;
 import io.rafty.vertx.shared.access.Caller;
@@ -273,7 +274,7 @@ final class LockRequest {
       || failure instanceof UnknownOutcomeException
       || failure instanceof SharedDataException lost && lost.reason() == Reason.LEASE_LOST;
     if (temporary) {
-      trouble = Optional.of(failure.getMessage());
+      trouble = Optional.of(Failures.message(failure));
       access.later(RETRY_MILLIS, this::attempt);
     } else {
       fail(failure);

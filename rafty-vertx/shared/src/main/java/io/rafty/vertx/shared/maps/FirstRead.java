@@ -5,6 +5,7 @@ import io.rafty.vertx.Printable;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.shared.SharedDataException.Reason;
 import io.rafty.vertx.shared.access.Caller;
@@ -78,7 +79,7 @@ final class FirstRead<T> {
     if (!warned && access.env().now() - begunAt >= WARNING_MILLIS) {
       warned = true;
       access.env().log(Env.Level.WARNING, Printable.of("a watch of " + subject + " is still waiting to begin: "
-        + failure.getMessage()), Optional.empty());
+        + Failures.message(failure)), Optional.empty());
     }
     access.later(RETRY_MILLIS, this::attempt);
   }
