@@ -99,8 +99,7 @@ final class DataQuarantine {
       .compose(stored -> stored == 0 || permit.stateIsKept() ? Future.succeededFuture(stored > 0)
         : copy(quarantine.database(), new SnapshotMeta(stored, 1, permit.members(), 1))
           .recover(cause -> Future.failedFuture("its database cannot be copied: " + Failures.message(cause)
-            + ". To repair"
-            + " it by hand, " + StartupRepair.BY_HAND))
+            + ". To repair it by hand, " + StartupRepair.BY_HAND))
           .compose(kept -> again.get()).map(true));
   }
 
