@@ -128,6 +128,36 @@ class RaisedNumbersTest {
   }
 
   @Test
+  void anOperatorCanReturnToSmallIdsUntilALargeOneWasTaken() {
+    Replica<Shop> server = new Replica<>(SHOP);
+    place(server);
+    server.machine.raiseNumbers(1, FLOOR, FLOOR);
+    // as in a restore procedure that was written for f0f00534
+    assertEquals(FLOOR, raiseIds(server, 100));
+    Buffer backup = server.snapshot();
+
+    assertEquals(500, firstIdAfter(backup, FLOOR + 1000, 499));
+    assertEquals(101, firstIdAfter(backup, FLOOR + 1000, 100));
+    assertTrue(firstIdAfter(backup, FLOOR + 1000, 99) > FLOOR, "the next id was not above all ids");
+    assertTrue(firstIdAfter(backup, FLOOR - 1000, FLOOR - 1000) > FLOOR, "the clock was behind");
+    place(server);
+    assertTrue(firstIdAfter(server.snapshot(), FLOOR + 1000, 499) > FLOOR + 1);
+  }
+
+  @Test
+  void theNextId1KeepsAnUnusedFloor() {
+    Replica<Shop> server = new Replica<>(SHOP);
+    server.machine.raiseNumbers(1, FLOOR, FLOOR);
+    assertEquals(FLOOR + 1, firstIdAfter(server.snapshot(), FLOOR + 1000, 0));
+  }
+
+  private static long firstIdAfter(Buffer backup, long floor, long idFloor) {
+    Replica<Shop> restored = new Replica<>(SHOP).restore(backup);
+    restored.machine.raiseNumbers(2, floor, idFloor);
+    return place(restored).id;
+  }
+
+  @Test
   void idsAboveTheFloorOfTheApplicationStayExactInJavaScript() {
     Replica<Shop> server = new Replica<>(SHOP);
     raiseIds(server, 1L << 52);

@@ -56,6 +56,7 @@ public final class NumberFloorOptions {
     out.println("New fencing tokens, revisions, ETags and positions of events have 16 digits, so that none repeats.");
     out.println(numbers.idFloor() != numbers.floor() ? "New ids of services are above " + numbers.idFloor() + "."
       : "New ids of services have 16 digits too, and do not fit an int. For smaller ids, use --next-id.");
-    out.println("Servers of release f0f00534 stop at this data: for them, use the tool of that release.");
+    out.println("Servers of release f0f00534 stop at this data. Do not skip that entry, or numbers will repeat: for"
+      + " them, use the tool of that release.");
   }
 }
