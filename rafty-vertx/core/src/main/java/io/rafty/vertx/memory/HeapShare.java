@@ -47,7 +47,7 @@ public enum HeapShare {
    * The digests of the idempotency keys of all groups. The leader rejects new keys beyond this share, and lets retries
    * use as much again.
    */
-  KEY_DIGESTS(12),
+  KEY_DIGESTS(10),
   /** The items of shared data. This share is the default of {@code maxHeapShare}. */
   SHARED_DATA(4),
   /** Queued calls on the maps of the cluster manager. */

@@ -2,6 +2,7 @@ package io.rafty.vertx.session;
 
 import io.vertx.core.buffer.Buffer;
 import java.nio.LongBuffer;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +29,8 @@ public final class KeyDigests {
   private static final int DIGESTS_PER_BUCKET = 4;
   /** A growing index is built anew up to this many chunks. With more, that would block the event loop for too long. */
   private static final int MAX_REINDEXED_CHUNKS = 300;
+  /** Keeps callers from choosing keys that share a bucket. It affects only the index, and so no result. */
+  private static final long SECRET_FACTOR = new SecureRandom().nextLong() | 1;
 
   /**
    * What is known about one key, or about all keys of a chunk.
@@ -205,7 +208,7 @@ public final class KeyDigests {
     }
 
     private int bucket(long digest) {
-      return (int) digest & (newest.length - 1);
+      return (int) ((digest * SECRET_FACTOR) >>> Integer.SIZE) & (newest.length - 1);
     }
 
     private Chunk last() {

@@ -24,7 +24,7 @@ final class Effects {
   private static final String ENVIRONMENT =
     ".node.VertxEnv .cluster.RaftClusterManager .cluster.internal.HttpHost .tool.terminal.ToolContext";
   /** The classes whose random values must be unpredictable, even for somebody who knows a seed. */
-  private static final String SECRETS = ".http.Handshake .http.dns.DnsExchange .client.RaftClient";
+  private static final String SECRETS = ".http.Handshake .http.dns.DnsExchange .client.RaftClient .session.KeyDigests";
   /** The class that serializes objects of any class, as Vert.x requires for the maps of a cluster manager. */
   private static final String ANY_OBJECT = ".cluster.internal.vertx.Serialization";
 

@@ -32,7 +32,7 @@ public final class KeyRetentionRun {
   private static final long TIMEOUT = 12_000;
   /** A retry that begins at this age has ended before its key may expire. */
   private static final long RETRY_MILLIS = 6_000;
-  private static final long SMALL_HEAP = 18 << 20;
+  private static final long SMALL_HEAP = 15 << 20;
   /** The digests of other groups on each server. They leave a third of the share in a small heap. */
   private static final long OTHER_DIGEST_BYTES = 1 << 20;
 

@@ -38,7 +38,7 @@ public class KeyRetentionTest {
 
   private static final long TIMEOUT = 600_000;
   /** The share of this heap holds the index and a few chunks. */
-  private static final long SMALL_HEAP = 2 << 20;
+  private static final long SMALL_HEAP = 1_750_000;
 
   private final Map<String, HeapUsage> heaps = new HashMap<>();
   private SmallTables tables = new SmallTables(Nodes.PLAIN, this::heapOf);
@@ -226,7 +226,7 @@ public class KeyRetentionTest {
 
   @Test
   public void theSmallestVoterLimitsNewKeysButNoRetries() {
-    heaps.put("3", new HeapUsage(16 << 20, HeapMeter.NONE));
+    heaps.put("3", new HeapUsage(14_000_000, HeapMeter.NONE));
     // another group has used most of the share on the leader's machine and on that voter's
     heaps.put("1", new HeapUsage(1 << 30, HeapMeter.NONE));
     heaps.values().forEach(heap -> heap.addDigests(1_200_000));
