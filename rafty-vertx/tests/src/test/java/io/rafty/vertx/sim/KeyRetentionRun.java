@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.UnknownOutcomeException;
@@ -15,18 +16,22 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
  * Callers retry many more idempotency keys than the session table holds, each within its timeout. The servers have
- * different timeouts and heaps. One is down while the table fills, and all suffer faults afterwards.
+ * different timeouts and heaps. One is down while the table fills, and all suffer faults afterwards. The nodes also
+ * send commands without keys, which must keep their order although the keys evict their sessions.
  */
 public final class KeyRetentionRun {
 
   public static final String ONCE = "exactly once";
   public static final String EQUAL_TABLES = "equal session tables";
+  public static final String ORDER = "order of a caller";
   public static final String RECOVERY = "new keys are accepted again";
 
   private static final long TIMEOUT = 12_000;
@@ -58,6 +63,8 @@ public final class KeyRetentionRun {
   /** For each key, the time of its first attempt in milliseconds. */
   private final List<Long> firstSent = new ArrayList<>();
   private final Set<String> acknowledged = new HashSet<>();
+  /** For each command without a key, in the order of sending, the node that has sent it. */
+  private final Map<String, RaftNode> senders = new LinkedHashMap<>();
   private int sessions;
   private int oldestRetried;
 
@@ -130,6 +137,9 @@ public final class KeyRetentionRun {
       if (!usesService && random.nextInt(4) == 0) {
         beginSession(anyServer());
       }
+      if (random.nextInt(10) == 0) {
+        sendInOrder(anyServer());
+      }
       if (withFaults) {
         fault(anyServer());
       }
@@ -158,6 +168,19 @@ public final class KeyRetentionRun {
     } else if (outcome.cause() instanceof RejectedException why && why.overloadCause().equals(OverloadCause.KEYS)) {
       cluster.coverage().count(cluster.leader().filter(SmallTables::keepsDigests).isPresent()
         ? "keys rejected for the heap" : "keys rejected before the switch");
+    }
+  }
+
+  private void sendInOrder(SimServer server) {
+    for (int commands = random.nextInt(1, 6); commands > 0 && server.running(); commands--) {
+      String name = "ordered-" + senders.size();
+      senders.put(name, server.node());
+      Future<?> outcome = usesService ? service.on(server.node()).request(new Pay(name))
+        : server.node().request(Buffer.buffer(name));
+      outcome.onSuccess(result -> {
+        acknowledged.add(name);
+        cluster.coverage().count("commands without a key");
+      });
     }
   }
 
@@ -211,6 +234,13 @@ public final class KeyRetentionRun {
     List<String> twice = payments.stream().filter(key -> !applied.add(key)).toList();
     if (!twice.isEmpty() || !applied.containsAll(acknowledged)) {
       throw new Violation(ONCE, twice.isEmpty() ? "an acknowledged key is not applied" : twice + " are applied twice");
+    }
+    for (RaftNode node : Set.copyOf(senders.values())) {
+      List<String> sent = senders.keySet().stream()
+        .filter(name -> node.equals(senders.get(name)) && applied.contains(name)).toList();
+      if (!sent.equals(payments.stream().filter(name -> node.equals(senders.get(name))).toList())) {
+        throw new Violation(ORDER, "a node's commands are not applied in the order " + sent);
+      }
     }
   }
 }

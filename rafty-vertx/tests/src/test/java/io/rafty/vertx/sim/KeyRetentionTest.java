@@ -43,6 +43,8 @@ public class KeyRetentionTest {
   private final Map<String, HeapUsage> heaps = new HashMap<>();
   private SmallTables tables = new SmallTables(Nodes.PLAIN, this::heapOf);
   private SimCluster cluster;
+  /** The server that gets the requests. */
+  private String entrance = "1";
   private int keys;
 
   /** Runs one of these tests on the nodes of a planted bug, and reports its failure as a violation. */
@@ -76,7 +78,7 @@ public class KeyRetentionTest {
   }
 
   private Future<Buffer> request(String key) {
-    return cluster.server("1").node().request(key, Buffer.buffer(key));
+    return cluster.server(entrance).node().request(key, Buffer.buffer(key));
   }
 
   /** Sends new keys one after the other, and returns how many have succeeded. */
@@ -119,7 +121,7 @@ public class KeyRetentionTest {
     Coverage run = KeyRetentionRun.play(1, Plant.NONE);
 
     for (String event : List.of("retries without a result", "keys rejected before the switch",
-      "keys rejected for the heap", "comparisons with digests")) {
+      "keys rejected for the heap", "comparisons with digests", "commands without a key")) {
       assertTrue(run.of(event) > 0, event);
     }
   }
@@ -168,9 +170,9 @@ public class KeyRetentionTest {
   }
 
   private Future<Buffer> beginSession(String name) {
-    SimServer leader = cluster.server("1");
-    return leader.node().endpoint()
-      .request("", new ClientCommand(name, 1, 1, leader.state().lastApplied(), Buffer.buffer(name)));
+    SimServer server = cluster.server(entrance);
+    return server.node().endpoint()
+      .request("", new ClientCommand(name, 1, 1, server.state().lastApplied(), Buffer.buffer(name)));
   }
 
   @Test
@@ -222,6 +224,56 @@ public class KeyRetentionTest {
     cluster.server("3").start();
     cluster.run(5_000);
     assertTrue(cluster.servers().stream().allMatch(SmallTables::keepsDigests));
+  }
+
+  /** A rolling upgrade ends with the leader, so its successor cannot ask it any more. */
+  @Test
+  public void keysAreAcceptedWhileTheLastOldMemberRestartsAfterLeading() {
+    tables.old.add("1");
+    cluster = start("1", "2", "3");
+    sendNewKeys(2 * SESSIONS);
+    cluster.run(5_000);
+
+    cluster.server("1").kill();
+    entrance = "2";
+
+    assertEquals(SESSIONS, sendNewKeys(SESSIONS));
+    assertTrue(finish(beginSession("client")).succeeded());
+  }
+
+  @Test
+  void aMemberThatWasUpgradedDoesNotCountAsOldUnderTheNextLeader() {
+    tables.old.add("1");
+    cluster = start("1", "2", "3", "4", "5");
+    sendNewKeys(2 * SESSIONS);
+    cluster.server("5").kill();
+    tables.old.clear();
+    cluster.run(10_000);
+    cluster.server("5").start();
+    cluster.server("1").kill();
+    entrance = "2";
+    cluster.runUntil("a leader", 60_000, () -> cluster.leader().isPresent());
+    cluster.run(10_000);
+
+    assertTrue(rejectionOfANewKey().contains("the members [1]"));
+  }
+
+  @Test
+  void theLeaderShowsWhyItRejectsKeysUntilAMinuteAfterTheLast() {
+    heaps.put("1", new HeapUsage(SMALL_HEAP, HeapMeter.NONE));
+    cluster = start("1");
+    assertEquals(List.of(), conditions());
+    fillSmallHeap();
+    String why = rejectionOfANewKey();
+
+    cluster.run(55_000);
+    assertEquals(List.of("idempotency-keys-full: " + why), conditions());
+    cluster.run(10_000);
+    assertEquals(List.of(), conditions());
+  }
+
+  private List<String> conditions() {
+    return cluster.server("1").node().conditions().stream().map(each -> each.kind() + ": " + each.detail()).toList();
   }
 
   @Test

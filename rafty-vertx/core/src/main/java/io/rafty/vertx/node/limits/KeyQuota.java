@@ -30,6 +30,8 @@ public final class KeyQuota {
 
   /** Without digests, new keys leave this fraction of the table to the sessions of new clients and servers. */
   private static final int SESSION_RESERVE_DIVISOR = 100;
+  /** Chunks of digests expire in steps, so rejections come in bursts. The condition must last from one to the next. */
+  private static final long CONDITION_MILLIS = 60_000;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -38,12 +40,15 @@ public final class KeyQuota {
   /** The keys in this leader's entries that may not be applied yet, with their last index, in the order of the log. */
   private final Map<SessionId, Long> appended = new LinkedHashMap<>();
   private long appendedTerm;
-  /** The term of the last survey of the members' releases, or 0 if it is outdated. The next fields have its result. */
-  private long surveyedTerm;
+  /** The members whose last response to this server shows that they cannot keep digests. */
   private final Set<String> oldMembers = new HashSet<>();
+  /** The members that were silent in the last survey, which has ended in {@link #surveyedTerm}. */
   private List<String> silentMembers = List.of();
+  private long surveyedTerm;
   private long votersUpdatedAt = Long.MIN_VALUE;
   private long own;
+  private String lastRejection = "";
+  private long lastRejectionAt;
 
   KeyQuota(NodeContext context, RaftCore core, Inspection inspection, HeapUsage heap) {
     this.context = context;
@@ -59,7 +64,9 @@ public final class KeyQuota {
     heap.addDigests(bytes - own);
     own = bytes;
     if (!table.isHalfFull()) {
-      surveyedTerm = 0;
+      // the surveys have ended, so their results would become outdated
+      oldMembers.clear();
+      silentMembers = List.of();
     }
     forgetApplied();
   }
@@ -74,9 +81,14 @@ public final class KeyQuota {
     return context.options().isWitness() ? Optional.empty() : Optional.of(usage());
   }
 
+  /** Why this server has recently rejected keys; empty if it has not. */
+  String recentRejection(long now) {
+    return now - lastRejectionAt < CONDITION_MILLIS ? lastRejection : "";
+  }
+
   /** Takes the ids of the members that cannot keep digests, and of the silent ones, whose last response still holds. */
   public void surveyed(List<String> old, List<String> silent) {
-    oldMembers.retainAll(surveyedTerm == core.term() ? silent : List.of());
+    oldMembers.retainAll(silent);
     oldMembers.addAll(old);
     silentMembers = silent;
     surveyedTerm = core.term();
@@ -130,13 +142,12 @@ public final class KeyQuota {
   }
 
   private void requireNoEviction(SessionTable table, Envelope command) {
-    boolean isSurveyed = surveyedTerm == core.term();
     boolean endangersKey = command.isKeyed() ? !appended.containsKey(command.session())
       : table.hasKeys() || !appended.isEmpty() || !hasOpenedTerm();
-    if (endangersKey && (!isSurveyed || oldMembers.isEmpty())) {
-      throw rejection(isSurveyed && !silentMembers.isEmpty(), "it needs a new format for more than " + table.capacity()
-        + " keys and sessions, and cannot ask the members " + silentMembers + " whether they read it. Start or remove"
-        + " these members");
+    if (endangersKey && oldMembers.isEmpty()) {
+      throw rejection(surveyedTerm == core.term() && !silentMembers.isEmpty(), "it needs a new format for more than "
+        + table.capacity() + " keys and sessions, and cannot ask the members " + silentMembers + " whether they read"
+        + " it. Start or remove these members");
     }
   }
 
@@ -153,10 +164,13 @@ public final class KeyQuota {
     return context.machine().commandCheck().hasOpened(core.term());
   }
 
-  private static RejectedException rejection(boolean isCertain, String why) {
-    return isCertain
-      ? RejectedException.overloaded(OverloadCause.KEYS, "the cluster cannot remember more idempotency keys: " + why)
-      : new RejectedException(Reason.NO_LEADER, "the leader is still making room for idempotency keys: retry a little"
-        + " later");
+  private RejectedException rejection(boolean isCertain, String why) {
+    if (!isCertain) {
+      return new RejectedException(Reason.NO_LEADER, "the leader is still making room for idempotency keys: retry a"
+        + " little later");
+    }
+    lastRejection = "the cluster cannot remember more idempotency keys: " + why;
+    lastRejectionAt = context.now();
+    return RejectedException.overloaded(OverloadCause.KEYS, lastRejection);
   }
 }

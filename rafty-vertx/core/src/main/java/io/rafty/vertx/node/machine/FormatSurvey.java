@@ -12,10 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/**
- * Lets a leader ask all other members which formats they read, before it writes an entry that turns a format on. Paces
- * these attempts, and begins them only when the entries of earlier leaders are applied.
- */
+/** Asks all other members which formats they read, before an entry turns a format on. Paces these attempts. */
 final class FormatSurvey {
 
   private final NodeContext context;
@@ -30,18 +27,21 @@ final class FormatSurvey {
     this.inspection = inspection;
   }
 
+  /** True if this server leads, and has applied the entries of earlier leaders. */
+  boolean mayWrite() {
+    return core.isLeader() && context.machine().commandCheck().hasOpened(core.term());
+  }
+
   /** The earliest time for the next attempt; {@link Long#MAX_VALUE} while none is possible. */
   long nextAttempt() {
-    boolean isPossible = core.isLeader() && !asking && context.machine().commandCheck().hasOpened(core.term())
-      && core.appliedState().failedAt() == 0;
-    return isPossible ? Math.max(next, context.now()) : Long.MAX_VALUE;
+    return asking || core.appliedState().failedAt() > 0 ? Long.MAX_VALUE : Math.max(next, context.now());
   }
 
   void beginAttempt(long now) {
     next = now + context.options().getMaxElectionTimeout();
   }
 
-  /** Passes on the responses, unless the leader or the members have changed in the meantime. */
+  /** Passes on the responses, unless the term or the members have changed in the meantime. */
   void ask(Consumer<UpgradeSurvey> handler) {
     List<Member> members = core.state().configuration().everybody();
     List<Member> others = members.stream().filter(each -> !each.id().equals(context.options().getNodeId())).toList();
@@ -51,7 +51,7 @@ final class FormatSurvey {
     context.back(Future.join(reports), (all, silent) -> {
       asking = false;
       context.wake();
-      if (core.isLeader() && core.term() == term && members.equals(core.state().configuration().everybody())) {
+      if (core.term() == term && members.equals(core.state().configuration().everybody())) {
         handler.accept(new UpgradeSurvey(IntStream.range(0, others.size()).mapToObj(i ->
           new UpgradeSurvey.Response(others.get(i), Optional.ofNullable(reports.get(i).result()))).toList(), false,
           new TreeMap<>()));

@@ -19,6 +19,9 @@ import java.util.function.Predicate;
  * Writes the leader's entries that make room for idempotency keys. It turns {@link KeyDigests} on once all members can
  * keep them, but not before the table is half full, because that entry rules out a downgrade. It also advances the
  * cluster time when keys are due: rejected keys do not advance it, and an idle group must free the heap for the others.
+ *
+ * <p>Followers ask the members too. When the last old server of a rolling upgrade is the leader, its successor must
+ * know that in advance, or it would reject all new keys until that server is back.
  */
 final class KeyDigestSwitch {
 
@@ -45,14 +48,14 @@ final class KeyDigestSwitch {
   long deadline() {
     SessionTable table = context.machine().sessions();
     if (!table.keepsDigests()) {
-      return table.isHalfFull() ? survey.nextAttempt() : Long.MAX_VALUE;
+      boolean mayTakeCommands = !context.options().isWitness() && !context.options().isReadReplica();
+      return table.isHalfFull() && mayTakeCommands ? survey.nextAttempt() : Long.MAX_VALUE;
     }
-    long earliest = table.digestsKeptUntil() == Long.MAX_VALUE ? Long.MAX_VALUE : survey.nextAttempt();
-    if (earliest == Long.MAX_VALUE) {
-      return earliest;
+    if (table.digestsKeptUntil() == Long.MAX_VALUE || !survey.mayWrite()) {
+      return Long.MAX_VALUE;
     }
     long now = context.now();
-    return Math.max(earliest, now + table.digestsKeptUntil() + 1 - commands.timeForEntries(now));
+    return Math.max(survey.nextAttempt(), now + table.digestsKeptUntil() + 1 - commands.timeForEntries(now));
   }
 
   private boolean isDue() {
@@ -65,7 +68,7 @@ final class KeyDigestSwitch {
       return;
     }
     survey.beginAttempt(now);
-    if (context.machine().hasExpiredSessionsAt(commands.timeForEntries(context.now()))) {
+    if (survey.mayWrite() && context.machine().hasExpiredSessionsAt(commands.timeForEntries(context.now()))) {
       commands.perform(now, MigratedCommand.onlyTime(), (answer, failure) -> { });
     }
     if (!context.machine().sessions().keepsDigests()) {
@@ -76,7 +79,7 @@ final class KeyDigestSwitch {
   private void onResponses(UpgradeSurvey members) {
     quota.surveyed(ids(members, report -> report.isPresent() && report.get().versions().formatLevel() < KEY_DIGESTS),
       ids(members, Optional::isEmpty));
-    if (members.allRead(KEY_DIGESTS) && !context.machine().sessions().keepsDigests()) {
+    if (survey.mayWrite() && members.allRead(KEY_DIGESTS) && !context.machine().sessions().keepsDigests()) {
       commands.perform(context.now(), KeyDigests.turnOn(), (answer, failure) -> { });
     }
   }

@@ -76,7 +76,7 @@ final class KeyScopeSwitch {
 
   /** When {@link #tick} must be called next. */
   long deadline() {
-    return mustRepeat || from().isEmpty() ? survey.nextAttempt() : Long.MAX_VALUE;
+    return (mustRepeat || from().isEmpty()) && survey.mayWrite() ? survey.nextAttempt() : Long.MAX_VALUE;
   }
 
   private boolean isDue() {
@@ -94,7 +94,7 @@ final class KeyScopeSwitch {
       return;
     }
     survey.ask(members -> {
-      if (members.allRead(MemberReport.Versions.SCOPED_KEYS)) {
+      if (survey.mayWrite() && members.allRead(MemberReport.Versions.SCOPED_KEYS)) {
         announce();
       }
     });
