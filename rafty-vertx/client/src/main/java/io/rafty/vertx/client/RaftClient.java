@@ -4,6 +4,7 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.node.CallsInOrder;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.service.Service;
 import io.vertx.core.Future;
@@ -40,7 +41,8 @@ import java.util.function.Supplier;
 public final class RaftClient {
 
   /** What a client shares with the copies that {@link #within} and {@link #machine} make of it. */
-  private record Shared(Env env, Env.Timer closeHook, ClientCore core, int limit, AtomicInteger open) {
+  private record Shared(Env env, CallsInOrder calls, Env.Timer closeHook, ClientCore core, int limit,
+                        AtomicInteger open) {
   }
 
   private final Shared shared;
@@ -65,8 +67,8 @@ public final class RaftClient {
 
   static RaftClient create(Env env, RaftClientOptions options, Transport transport) {
     ClientCore core = new ClientCore(options, env, new SecureRandom(), transport);
-    return new RaftClient(new Shared(env, env.whenOver(core::close), core, options.getMaxConcurrentRequests(),
-      new AtomicInteger()), options.getRequestTimeout(), StateMachines.UNNAMED);
+    return new RaftClient(new Shared(env, new CallsInOrder(env), env.whenOver(core::close), core,
+      options.getMaxConcurrentRequests(), new AtomicInteger()), options.getRequestTimeout(), StateMachines.UNNAMED);
   }
 
   /**
@@ -248,7 +250,7 @@ public final class RaftClient {
         shared.open.decrementAndGet();
       }
     };
-    return shared.env.call(() -> {
+    return shared.calls.call(() -> {
       Promise<Buffer> promise = shared.env.promise();
       shared.core.begin(addressed, timeout, answer -> {
         ended.run();

@@ -32,6 +32,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
@@ -145,6 +146,19 @@ class RaftClientTest {
 
   private static String text(Future<Buffer> answer) {
     return await(answer).toString();
+  }
+
+  /** An HTTP handler runs on the same thread, but on a duplicate of the context. */
+  @Test
+  @Tag("full")
+  void aCommandOnTheClientsContextDoesNotOvertakeACommandOfAnHttpHandler() throws IOException {
+    startAll();
+    ContextInternal own = (ContextInternal) vertx.getOrCreateContext();
+    assertEquals("done is number 2", text(Future.future(done -> own.runOnContext(start -> {
+      RaftClient client = client();
+      own.duplicate().dispatch(() -> client.request(Buffer.buffer("started")));
+      client.request(Buffer.buffer("done")).onComplete(done);
+    }))));
   }
 
   @Test

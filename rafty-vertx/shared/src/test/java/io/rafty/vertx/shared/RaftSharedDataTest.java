@@ -28,6 +28,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
@@ -113,6 +114,22 @@ class RaftSharedDataTest {
       throw new IllegalStateException("broken");
     }))).getMessage());
     await(await(shared.get(0).getLock("l")).unlock());
+  }
+
+  /** An HTTP handler runs on the same thread, but on a duplicate of the context. */
+  @Test
+  void aWriteOnTheOwnContextDoesNotOvertakeAWriteOfAnHttpHandler() {
+    ContextInternal own = (ContextInternal) vertx.getOrCreateContext();
+    RaftMap<String, String> map = await(Future.future(created -> own.runOnContext(start ->
+      RaftSharedData.create(vertx, nodes.get(0), new SharedDataOptions())
+        .getAsyncMap("m", Codec.text(), Codec.text()).onComplete(created))));
+    await(Future.<Void>future(done -> own.runOnContext(start -> {
+      List<Future<Void>> writes = new ArrayList<>();
+      own.duplicate().dispatch(() -> writes.add(map.put("k", "started")));
+      writes.add(map.put("k", "done"));
+      Future.all(writes).<Void>mapEmpty().onComplete(done);
+    })));
+    assertEquals("done", await(map.get("k")));
   }
 
   @Test

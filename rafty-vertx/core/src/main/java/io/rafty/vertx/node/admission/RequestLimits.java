@@ -95,7 +95,8 @@ public final class RequestLimits {
     this.lingering = lingering;
   }
 
-  private int inInbox(Load load) {
+  /** The number of these requests that wait for the node's thread. */
+  public int inInbox(Load load) {
     return inboxRequests.get(load.ordinal());
   }
 
@@ -140,6 +141,11 @@ public final class RequestLimits {
   /** True if a command of so many bytes is small enough to be urgent. */
   public static boolean mayBeUrgent(int length) {
     return length <= URGENT_BYTES;
+  }
+
+  /** True if the command is small enough, and the state machine {@code name} calls it urgent. */
+  public boolean isUrgent(String name, Buffer command) {
+    return mayBeUrgent(command.length()) && machine.isUrgent(name, command);
   }
 
   /** So many requests with so many bytes have entered the inbox or, if both are negative, have left it. */

@@ -29,10 +29,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes calls from any thread to the node's thread, and their results back. The calls of one thread keep their order.
- * Consecutive commands and reads of one thread share a task while the node is busy, and each of them allocates only the
- * promise that its caller sees. If the node throws an exception, the call fails. Any exception other than a rejection
- * is a bug, and also stops the node.
+ * Passes calls from any thread to the node's thread, and their results back. Calls keep their order, except that a
+ * call on the node's own context begins at once unless it is a command. Consecutive commands and reads of one thread
+ * share a task while the node is busy, and each of them allocates only the promise that its caller sees. If the node
+ * throws an exception, the call fails. Any exception other than a rejection is a bug, and also stops the node.
  */
 final class NodeThreadInbox {
 
@@ -60,6 +60,8 @@ final class NodeThreadInbox {
   private final AtomicLongArray uncountedRejections = new AtomicLongArray(RequestKind.values().length);
   /** The task that was scheduled last, if no other call has followed it. */
   private volatile @Nullable Task last;
+  /** True while commands have left the counters of the inbox, but have not all begun. */
+  private boolean isBeginningCommands;
 
   /** Creates the inbox. {@code loop} throws a rejection if the node is not running. */
   NodeThreadInbox(Env env, RequestLimits limits, UrgentInboxReserve reserve, Instrumentation instrumentation,
@@ -129,15 +131,24 @@ final class NodeThreadInbox {
   Future<Buffer> requestWithCopy(RequestKind kind, String machine, Buffer body, Function<Buffer, Work> work) {
     int length = body.length();
     Optional<RejectedException> tooLarge = limits.refusalOfSize(length);
-    Optional<RejectedException> refusal = tooLarge.isPresent() || env.callsAtOnce() ? tooLarge
+    boolean atOnce = env.callsAtOnce() && !(kind == RequestKind.COMMAND && wouldOvertake(machine, body));
+    Optional<RejectedException> refusal = tooLarge.isPresent() || atOnce ? tooLarge
       : limits.refusalAtInbox(loadOf(kind), length);
     if (refusal.isEmpty()) {
-      return request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
+      return request(kind, length, atOnce, work.apply(Buffer.buffer(length).appendBuffer(body)));
     }
     Optional<Completable<Buffer>> reserved = tooLarge.isEmpty() && kind == RequestKind.COMMAND
       ? reserve.take(machine, body, () -> limits.refusalAtInbox(Load.OTHER, length).isEmpty()) : Optional.empty();
     return reserved.isEmpty() ? reject(kind, refusal.get())
-      : request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body))).onComplete(reserved.get());
+      : request(kind, length, false, work.apply(Buffer.buffer(length).appendBuffer(body))).onComplete(reserved.get());
+  }
+
+  /**
+   * True if a command on the node's context must wait for the commands in the inbox. Those may come from the same
+   * thread, because an HTTP handler runs on a duplicate of its verticle's context.
+   */
+  private boolean wouldOvertake(String machine, Buffer command) {
+    return (isBeginningCommands || limits.inInbox(Load.COMMAND) > 0) && !limits.isUrgent(machine, command);
   }
 
   /** Rejects a command that is not encoded yet, if the node is full and the state machine has no urgent commands. */
@@ -187,21 +198,26 @@ final class NodeThreadInbox {
 
   /** Submits a command or a read for which {@code copied} bytes were copied, and traces it until its response. */
   Future<Buffer> request(RequestKind kind, int copied, Work work) {
-    Env.Span span = instrumentation.span(kind);
-    if (span == Env.Span.NONE) {
-      return add(kind, copied, work);
-    }
-    AtomicReference<Map<String, String>> position = new AtomicReference<>(Map.of());
-    return add(kind, copied, (node, now, deadline, caller) -> work.begin(node, now, deadline, (result, failure) -> {
-      position.set(node.position());
-      caller.complete(result, failure);
-    })).onComplete(end -> span.end(Objects.requireNonNull(position.get()),
-      Optional.ofNullable(end.cause())));
+    return request(kind, copied, env.callsAtOnce(), work);
   }
 
-  private Future<Buffer> add(RequestKind kind, int copied, Work work) {
+  private Future<Buffer> request(RequestKind kind, int copied, boolean atOnce, Work work) {
+    Env.Span span = instrumentation.span(kind);
+    if (span == Env.Span.NONE) {
+      return add(kind, copied, atOnce, work);
+    }
+    AtomicReference<Map<String, String>> position = new AtomicReference<>(Map.of());
+    Work traced = (node, now, deadline, caller) -> work.begin(node, now, deadline, (result, failure) -> {
+      position.set(node.position());
+      caller.complete(result, failure);
+    });
+    return add(kind, copied, atOnce, traced)
+      .onComplete(end -> span.end(Objects.requireNonNull(position.get()), Optional.ofNullable(end.cause())));
+  }
+
+  private Future<Buffer> add(RequestKind kind, int copied, boolean atOnce, Work work) {
     long now = env.now();
-    if (env.callsAtOnce()) {
+    if (atOnce) {
       Request request = new Request(kind, copied, limits.deadline(now), work, env.promise(), null);
       begin(now, request);
       return request.future();
@@ -214,9 +230,13 @@ final class NodeThreadInbox {
       return request.future();
     }
     Task task = new Task(request);
+    last = task;
     Future<Buffer> result = env.execute(() -> tasks.run(task), request.future());
-    // an environment that has rejected the request will not run the task
-    last = result.isComplete() ? null : task;
+    // An environment that has rejected the request will not run the task. If another thread has scheduled a task
+    // meanwhile, it is unknown which of the two comes last.
+    if (result.isComplete() || !task.equals(last)) {
+      last = null;
+    }
     return result;
   }
 
@@ -296,12 +316,14 @@ final class NodeThreadInbox {
       // subtract first, so that no request is counted both in the inbox and as open
       limits.countInbox(loadOf(kind), -requests, -bytes);
       long now = tasks.now();
+      isBeginningCommands = kind == RequestKind.COMMAND;
       for (int i = 0; i < requests; i++) {
         Request request = Objects.requireNonNull(first);
         first = request.next;
         request.next = null;
         begin(now, request);
       }
+      isBeginningCommands = false;
       return tasks.spend(requests, bytes);
     }
   }

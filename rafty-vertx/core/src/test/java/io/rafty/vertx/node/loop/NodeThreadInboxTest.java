@@ -22,6 +22,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,17 @@ class NodeThreadInboxTest {
       String own = caller + " ";
       assertEquals(commands(caller), applied.stream().filter(command -> command.startsWith(own)).toList());
     }
+  }
+
+  /** An HTTP handler runs on the node's thread too, but on a duplicate of its context. */
+  @Test
+  void onlyAnUrgentCommandFromTheNodesContextOvertakesACommandInTheInbox() {
+    Future.future(done -> context.runOnContext(start -> {
+      ((ContextInternal) context).duplicate().dispatch(() -> node.request(Buffer.buffer("started")));
+      Future.all(node.request(Buffer.buffer("done")), node.request(Buffer.buffer("urgent"))).<Object>mapEmpty()
+        .onComplete(done);
+    })).await();
+    assertEquals(List.of("urgent", "started", "done"), applied);
   }
 
   private static List<String> commands(int caller) {

@@ -5,6 +5,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.memory.HeapShare;
+import io.rafty.vertx.node.CallsInOrder;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.shared.SharedDataException;
@@ -42,6 +43,7 @@ public final class StateAccess {
   private static final long MEASURE_MILLIS = 100;
 
   private final Env env;
+  private final CallsInOrder calls;
   private final Supplier<ReplicatedMachine> machine;
   private final SharedDataOptions options;
   private final CapacityPolicy room;
@@ -60,6 +62,7 @@ public final class StateAccess {
 
   public StateAccess(Env env, Supplier<ReplicatedMachine> machine, SharedDataOptions options) {
     this.env = env;
+    this.calls = new CallsInOrder(env);
     this.machine = machine;
     this.options = options;
     this.room = new CapacityPolicy(options, HeapShare.heap());
@@ -135,7 +138,7 @@ public final class StateAccess {
    * one.
    */
   public <T> Future<T> enter(Supplier<Future<T>> work) {
-    return env.call(() -> guarded(work));
+    return calls.call(() -> guarded(work));
   }
 
   private <T> Future<T> guarded(Supplier<Future<T>> work) {
