@@ -73,13 +73,13 @@ final class Call {
     this.timeout = timeout;
     this.deadline = now + timeout;
     this.then = then;
-    this.number = message.isCommand() && message.key().isEmpty() ? Optional.of(session().take(this))
-      : Optional.empty();
+    this.number = message.isCommand() && message.key().isEmpty()
+      ? Optional.of(core.session(message.machine()).take(this)) : Optional.empty();
     this.place = core.enter(this);
   }
 
   private ClientSession session() {
-    return core.session(message.machine());
+    return number.orElseThrow().session();
   }
 
   /**

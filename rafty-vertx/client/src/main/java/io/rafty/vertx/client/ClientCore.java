@@ -210,10 +210,12 @@ final class ClientCore {
 
   /** The session of the commands for that state machine that have no key. */
   ClientSession session(String machine) {
-    if (!sessions.containsKey(machine)) {
-      sessions.put(machine, new ClientSession(id + (sessions.size() + 1)));
+    ClientSession session = sessions.get(machine);
+    if (session == null) {
+      session = new ClientSession(id + (sessions.size() + 1));
+      sessions.put(machine, session);
     }
-    return sessions.get(machine);
+    return session;
   }
 
   Transport transport() {

@@ -16,6 +16,7 @@ final class ClientSession {
   /** The number of a command in progress. */
   static final class Slot {
 
+    private final ClientSession session;
     private final long value;
     private final Call call;
     private final Chain.Place<Slot> place;
@@ -23,10 +24,15 @@ final class ClientSession {
     /** True if the leader may be waiting for the preceding command, which has ended. */
     private boolean followsGap;
 
-    private Slot(long value, Call call, Chain<Slot> open) {
+    private Slot(ClientSession session, long value, Call call) {
+      this.session = session;
       this.value = value;
       this.call = call;
-      this.place = open.add(this);
+      this.place = session.open.add(this);
+    }
+
+    ClientSession session() {
+      return session;
     }
 
     long value() {
@@ -59,7 +65,7 @@ final class ClientSession {
   }
 
   Slot take(Call call) {
-    Slot number = new Slot(next++, call, open);
+    Slot number = new Slot(this, next++, call);
     number.followsGap = endsWithGap;
     endsWithGap = false;
     return number;
