@@ -27,6 +27,8 @@ public final class OrderRun {
   private static final int MAX_COMMAND_BYTES = 256;
   /** Far below the election timeout, after which a leader stops waiting for a missing command. */
   private static final long PROMPT_MILLIS = 700;
+  /** A node retries under load only in the first half of its timeout, which must outlast several elections. */
+  private static final long LONG_TIMEOUT_MILLIS = 20_000;
 
   private final SimCluster cluster;
   private final RandomGenerator random;
@@ -67,6 +69,16 @@ public final class OrderRun {
   /** A client sends more than the servers accept at once. Its retries must get all commands through. */
   public static void overload(long seed, Plant plant) {
     new OrderRun(seed, plant).run(OrderRun::overloadLeader);
+  }
+
+  /** More commands have waited for a leader than it accepts at once. The retries must get all of them through. */
+  public static void backlog(long seed, Plant plant) {
+    new OrderRun(seed, plant).run(OrderRun::overloadNewLeader);
+  }
+
+  /** A follower has few connections, and loses one command of a long stream. All commands must succeed. */
+  public static void fewConnections(long seed, Plant plant) {
+    new OrderRun(seed, plant).run(OrderRun::resetAConnection);
   }
 
   /** Any fault occurs, with low limits and short sessions. After the faults, all commands must succeed promptly. */
@@ -144,6 +156,38 @@ public final class OrderRun {
       requireSuccess(2 * RaftOptions.DEFAULT_REQUEST_TIMEOUT);
       cluster.run(2_000);
     }
+  }
+
+  private void overloadNewLeader() {
+    int limit = random.nextInt(60, 120);
+    start(options -> options.setMaxPendingRequests(limit).setRequestTimeout(LONG_TIMEOUT_MILLIS));
+    for (int round = 0; round < ROUNDS; round++) {
+      cluster.leader().orElseThrow().kill();
+      for (int i = 0; i < limit - 1; i++) {
+        cluster.servers().stream().filter(SimServer::running)
+          .forEach(server -> sent.add(outcomes.command(server, Integer.BYTES, false)));
+      }
+      requireSuccess(LONG_TIMEOUT_MILLIS);
+      repair();
+      settle();
+    }
+  }
+
+  private void resetAConnection() {
+    start(options -> { });
+    cluster.network().weather(Weather.CALM);
+    SimServer leader = cluster.leader().orElseThrow();
+    SimServer follower = cluster.servers().stream().filter(server -> server != leader).findFirst().orElseThrow();
+    ConnectionPool pool = new ConnectionPool(random.nextInt(5, 33));
+    follower.forwardThrough(pool);
+    pool.resetAfter(random.nextInt(100));
+    for (int step = 0; step < 100; step++) {
+      for (int i = step == 0 ? 300 : 3; i > 0; i--) {
+        sent.add(outcomes.command(follower, Integer.BYTES, false));
+      }
+      cluster.run(20);
+    }
+    requireSuccess(RaftOptions.DEFAULT_REQUEST_TIMEOUT);
   }
 
   private void playFaults() {

@@ -26,6 +26,16 @@ class OrderTest {
   }
 
   @Test
+  void allCommandsThatHaveWaitedForALeaderGetThroughItsOverload() {
+    Seeds.check("OrderTest", SEEDS, seed -> OrderRun.backlog(seed, Plant.NONE));
+  }
+
+  @Test
+  void aLostCommandDoesNotBlockATransportWithFewConnections() {
+    Seeds.check("OrderTest", SEEDS, seed -> OrderRun.fewConnections(seed, Plant.NONE));
+  }
+
+  @Test
   void noFaultChangesTheOrderOrStallsACallerForGood() {
     Seeds.check("OrderTest", SEEDS, seed -> OrderRun.faults(seed, Plant.NONE));
   }

@@ -6,6 +6,8 @@ import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Messages;
 import io.rafty.vertx.http.Overtaking;
 import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.spi.Peer;
@@ -140,6 +142,12 @@ final class SimPeer implements Peer, PeerRequestAdapter, BuiltInMarker {
   @Override
   public void heardFrom() {
     warmUp();
+  }
+
+  @Override
+  public Future<CommandResponse> command(CommandRequest request) {
+    return from.commandPool().map(pool -> pool.send(() -> call(PeerRequestType.COMMAND, request)))
+      .orElseGet(() -> call(PeerRequestType.COMMAND, request));
   }
 
   @Override

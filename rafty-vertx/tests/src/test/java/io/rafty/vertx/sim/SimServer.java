@@ -53,6 +53,7 @@ public final class SimServer {
   private boolean running;
   private int lives;
   private int emptyLogs = 1;
+  private Optional<ConnectionPool> commandPool = Optional.empty();
 
   SimServer(SimCluster cluster, String id, RaftOptions options, List<String> seeds, double clockRate,
             LongSupplier diskLatency) {
@@ -226,6 +227,15 @@ public final class SimServer {
 
   int lives() {
     return lives;
+  }
+
+  /** The connections over which this server forwards commands; empty if their number is unlimited. */
+  Optional<ConnectionPool> commandPool() {
+    return commandPool;
+  }
+
+  void forwardThrough(ConnectionPool pool) {
+    commandPool = Optional.of(pool);
   }
 
   /** Starts a process. If another machine has taken the address meanwhile, this one gets a new address. */

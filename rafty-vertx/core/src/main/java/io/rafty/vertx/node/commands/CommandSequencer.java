@@ -46,6 +46,8 @@ final class CommandSequencer {
   private final Deque<Held> byArrival = new ArrayDeque<>();
   /** Delivered in the next turn, because a caller may react to a rejection at once. */
   private final Deque<Runnable> rejections = new ArrayDeque<>();
+  /** Saves most lookups: a command needs its sender three times, and the next command often has the same sender. */
+  private @Nullable Sender latest;
   private int heldCommands;
   /** The term in which this server leads; 0 if it does not lead. */
   private long term;
@@ -79,6 +81,8 @@ final class CommandSequencer {
       skip(now, sender, envelope);
       envelope.unordered();
       receiver.take(now, command);
+    } else if (sender.isBehindOverdueGap(envelope)) {
+      reject(command, missingPredecessor());
     } else {
       hold(now, sender, envelope, command);
     }
@@ -94,9 +98,9 @@ final class CommandSequencer {
   }
 
   private void hold(long now, Sender sender, Envelope envelope, @Nullable Command command) {
-    long latest = now + context.options().getMaxElectionTimeout();
-    Held held = new Held(sender, envelope, command, command == null ? latest
-      : Math.min(latest, command.deadline() - Deadlines.marginMillis(context.options())));
+    long timeoutAt = now + context.options().getMaxElectionTimeout();
+    Held held = new Held(sender, envelope, command, command == null ? timeoutAt
+      : Math.min(timeoutAt, command.deadline() - Deadlines.marginMillis(context.options())));
     heldCommands += command == null ? 0 : 1;
     sender.held.add(held);
     byArrival.add(held);
@@ -189,9 +193,13 @@ final class CommandSequencer {
 
   private void rejectHeld(Sender sender, RejectedException why) {
     while (!sender.held.isEmpty()) {
-      sender.held.remove().leave(command -> rejections.add(() -> command.handler().fail(why)));
-      context.wakeForEntries();
+      sender.held.remove().leave(command -> reject(command, why));
     }
+  }
+
+  private void reject(Command command, RejectedException why) {
+    rejections.add(() -> command.handler().fail(why));
+    context.wakeForEntries();
   }
 
   /** A leader whose state machine has failed rejects all commands, and may never apply what it has inherited. */
@@ -208,20 +216,24 @@ final class CommandSequencer {
   }
 
   private Sender senderOf(Envelope envelope) {
+    if (latest != null && envelope.isNumberedIn(latest.session)) {
+      return latest;
+    }
     Sender sender = senders.get(envelope.session());
     if (sender == null) {
-      sender = new Sender();
-      senders.put(envelope.session(), sender);
+      sender = new Sender(envelope.session());
+      senders.put(sender.session, sender);
       if (hasAppliedInherited) {
-        readSessionTable(envelope.session(), sender);
+        readSessionTable(sender);
       }
     }
     sender.wasUsed = true;
+    latest = sender;
     return sender;
   }
 
-  private void readSessionTable(SessionId session, Sender sender) {
-    sender.highestAppended = context.machine().highestNumber(session);
+  private void readSessionTable(Sender sender) {
+    sender.highestAppended = context.machine().highestNumber(sender.session);
     pass(sender, sender.highestAppended);
   }
 
@@ -244,13 +256,14 @@ final class CommandSequencer {
     }
     if (term != 0 && !hasAppliedInherited && isInheritedApplied()) {
       hasAppliedInherited = true;
-      senders.forEach(this::readSessionTable);
+      senders.values().forEach(this::readSessionTable);
     }
   }
 
   private void forgetSenders(RejectedException why) {
     senders.values().forEach(sender -> rejectHeld(sender, why));
     senders.clear();
+    latest = null;
     byArrival.clear();
   }
 
@@ -262,12 +275,19 @@ final class CommandSequencer {
     }
     while (!byArrival.isEmpty() && (byArrival.element().hasLeft || byArrival.element().deadline <= context.now())) {
       Held oldest = byArrival.remove();
-      if (!oldest.hasLeft) {
-        rejectHeld(oldest.sender, !hasAppliedInherited ? stillApplying() : new RejectedException(Reason.NO_LEADER,
-          "an earlier command of the same node or client has not reached the leader: retry a little later"));
+      if (!oldest.hasLeft && hasAppliedInherited) {
+        oldest.sender.noteOverdueGap();
+        rejectHeld(oldest.sender, missingPredecessor());
+      } else if (!oldest.hasLeft) {
+        rejectHeld(oldest.sender, stillApplying());
       }
     }
     deliverRejections();
+  }
+
+  private static RejectedException missingPredecessor() {
+    return new RejectedException(Reason.NO_LEADER,
+      "an earlier command of the same node or client has not reached the leader: retry a little later");
   }
 
   private static RejectedException stillApplying() {
@@ -291,6 +311,7 @@ final class CommandSequencer {
       senders.values().forEach(sender -> sender.unapplied.removeUpTo(core.lastApplied()));
       senders.values().removeIf(sender -> !sender.wasUsed && sender.held.isEmpty() && sender.unapplied.highest() == 0);
       senders.values().forEach(sender -> sender.wasUsed = false);
+      latest = null;
     }
   }
 
@@ -303,6 +324,7 @@ final class CommandSequencer {
   /** What this leader knows of one session. */
   private static final class Sender {
 
+    private final SessionId session;
     private final Queue<Held> held = new PriorityQueue<>(1, Comparator.comparingLong(each -> each.number));
     private final UnappliedNumbers unapplied = new UnappliedNumbers();
     /** The commands that this leader has rejected, and that their sender will send again. */
@@ -312,7 +334,28 @@ final class CommandSequencer {
     private long passed;
     /** No ordered command with a higher number is in the log. */
     private long highestAppended;
+    /** The value of {@link #passed} when the last wait has timed out, and the highest number that was held then. */
+    private long overdueAfter = -1;
+    private long highestOverdue;
     private boolean wasUsed;
+
+    private Sender(SessionId session) {
+      this.session = session;
+    }
+
+    private void noteOverdueGap() {
+      overdueAfter = passed;
+      highestOverdue = held.stream().mapToLong(each -> each.number).max().orElse(0);
+    }
+
+    /**
+     * True if the command must not be held. If a transport has few connections, held commands occupy all of them, while
+     * the retry of the missing command is queued behind the remaining commands. The commands that were already held
+     * come back together with that retry, so they may wait for it again.
+     */
+    private boolean isBehindOverdueGap(Envelope envelope) {
+      return passed == overdueAfter && envelope.lowest() - 1 <= passed && envelope.number() > highestOverdue;
+    }
 
     private boolean isNext(Envelope envelope) {
       return envelope.predecessor() <= passed;

@@ -141,6 +141,8 @@ public final class RequestTable {
   /** Saves a digest for each command. An entry lasts as long as the client's exchange, which holds the name. */
   private final Map<String, SessionId> clients = new WeakHashMap<>();
   private boolean armed;
+  /** The number of attempts of all requests so far. */
+  private long sends;
   private final ForwardingWindow window;
   /** No command before this place is held for the window. */
   private long firstHeld = NONE_HELD;
@@ -426,6 +428,7 @@ public final class RequestTable {
     long silentUntil = performer.isLeader() ? Long.MAX_VALUE
       : now + 2 * (request.attempts + 1) * options.getMaxElectionTimeout();
     request.attempts++;
+    request.lastSend = ++sends;
     request.retryAt = silentUntil;
     request.awaitsResponse = true;
     request.followsGap = false;
@@ -575,7 +578,7 @@ public final class RequestTable {
   }
 
   private void prepareRetryInOrder(long now, PendingRequest request, RejectedException rejection) {
-    if (request.holdsBackOthers() && request.place <= holdsAfter) {
+    if (request.holdsBackOthers && request.place <= holdsAfter) {
       holdsAfter = request.place;
       holdCause = Optional.of(rejection).filter(cause -> !cause.isCausedByLoad());
     }
@@ -645,7 +648,11 @@ public final class RequestTable {
       && !(request.awaitsResponse && window.isQueuedAtLeader(now, request.place, request.deadline));
   }
 
-  /** Sends the first ordered command that is due, and with it all later ones that wait to be sent. */
+  /**
+   * Sends the first ordered command that is due, and with it all later ones that wait to be sent. It stops at a command
+   * that is on its way ahead of the retry of an earlier one. The leader may yet reject that command, and then its
+   * successors would occupy the connections that its retry needs.
+   */
   private void resendInOrder(long now, long silence) {
     long mayBeEffective = lastEffective;
     for (PendingRequest each = newestOrdered; each != null && each.place > mayBeEffective; each = each.predecessor) {
@@ -653,6 +660,7 @@ public final class RequestTable {
     }
     boolean isStalled = oldestOrdered != null && oldestOrdered.followsGap;
     boolean resends = false;
+    long lastSend = 0;
     holdsAfter = NONE_HELD;
     // callers may make or end requests meanwhile
     for (long place = lowestOrdered(), end = next; place < end; place = Math.max(place + 1, lowest)) {
@@ -664,9 +672,10 @@ public final class RequestTable {
         resends = true;
         each.since = place > mayBeEffective ? Math.max(each.since, expiredAt) : each.since;
         attempt(now, each);
-      } else if (!each.awaitsResponse && each.holdsBackOthers()) {
+      } else if (each.awaitsResponse ? each.lastSend < lastSend : each.holdsBackOthers) {
         holdsAfter = Math.min(holdsAfter, place);
       }
+      lastSend = each.over() ? lastSend : Math.max(lastSend, each.lastSend);
     }
     holdCause = holdsAfter == NONE_HELD ? Optional.empty() : holdCause;
   }
@@ -706,11 +715,15 @@ public final class RequestTable {
     private Optional<Throwable> latest = Optional.empty();
     private long since;
     private long retryAt;
+    /** The position of the last attempt among the attempts of all requests. */
+    private long lastSend;
     private int attempts;
     private int rejected;
     private boolean awaitsLocalResult;
     /** True if no attempt has failed since the request was last sent. */
     private boolean awaitsResponse;
+    /** True if later commands wait for the retry, because the last failure was a rejection that concerns them too. */
+    private boolean holdsBackOthers;
     private boolean inWindow;
     private boolean heldForWindow;
     /** True if the last attempt has named a predecessor that the leader may never get. */
@@ -752,12 +765,6 @@ public final class RequestTable {
       return identity.isPresent() && identity.get().own() && identity.get().ordered();
     }
 
-    /** True if later commands wait for the retry. A cause such as an upgrade concerns few commands, and may last. */
-    boolean holdsBackOthers() {
-      return allRejected() && !(latest.orElse(null) instanceof RejectedException rejection
-        && rejection.reason() == Reason.OVERLOADED && !rejection.isCausedByLoad());
-    }
-
     /** Makes no further attempt, and fails once this server is up to date, but not before that time. */
     void awaitLocalResult(UnknownOutcomeException otherwise, long notBefore) {
       awaitsLocalResult = true;
@@ -795,7 +802,8 @@ public final class RequestTable {
       }
       long lowestOpen = known.ordered() ? lowestOrdered() : Math.max(known.lowest(), lowest);
       Envelope envelope = writer.numbered(known.session(), place, lowestOpen, since, sessionTimeout, body);
-      return known.ordered() ? envelope.ordered(predecessor == null ? 0 : predecessor.place, false) : envelope;
+      // only a first attempt is given up under load: see passes()
+      return known.ordered() ? envelope.ordered(predecessor == null ? 0 : predecessor.place, attempts > 1) : envelope;
     }
 
     /**
@@ -817,6 +825,9 @@ public final class RequestTable {
 
     void failed(Throwable failure, long again) {
       awaitsResponse = false;
+      // a cause such as an upgrade concerns few commands, and may last
+      holdsBackOthers = failure instanceof RejectedException rejection
+        && (rejection.reason() != Reason.OVERLOADED || rejection.isCausedByLoad());
       retryAt = awaitsLocalResult ? retryAt : Math.min(retryAt, again);
       if (failure instanceof RejectedException) {
         rejected++;

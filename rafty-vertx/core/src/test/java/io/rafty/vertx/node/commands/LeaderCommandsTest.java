@@ -432,6 +432,21 @@ class LeaderCommandsTest {
     assertEquals(List.of("a", "ab"), results(again));
   }
 
+  /** In a transport with few connections, the retry of the missing command is queued behind the later commands. */
+  @Test
+  void theCommandsBehindAnOverdueGapAreRejectedAtOnceUntilTheSenderBeginsAgain() {
+    applyAll();
+    Future<Answer> early = sendOrdered(2, "b");
+    passToDeadline();
+    assertRejected(Reason.NO_LEADER, early);
+    assertRejected(Reason.NO_LEADER, sendOrdered(3, "c"));
+    assertRejected(Reason.NO_LEADER, sendOrdered(4, "d"));
+    List<Future<Answer>> again =
+      List.of(sendOrdered(2, "b"), sendOrdered(1, "a"), sendOrdered(4, "d"), sendOrdered(3, "c"));
+    applyAll();
+    assertEquals(List.of("ab", "a", "abcd", "abc"), results(again));
+  }
+
   @Test
   void aCommandThatItsHandlerRejectsLeavesNoGapAndItsRetryIsLate() {
     applyAll();

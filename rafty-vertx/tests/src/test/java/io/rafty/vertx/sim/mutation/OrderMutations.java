@@ -50,6 +50,12 @@ final class OrderMutations {
       edit("A client does not tell the leader of a gap", SOURCE, CLIENT,
         "open.first().call.repeatSoon();", "", OrderRun.PROGRESS).by(OrderRun::gaps),
       edit("Later commands overtake one that a client will retry", SOURCE, SEQUENCER,
-        "why.isCausedByLoad() && envelope.isRetriedUnderLoad()", "false", OrderRun.PROGRESS).by(OrderRun::overload));
+        "why.isCausedByLoad() && envelope.isRetriedUnderLoad()", "false", OrderRun.PROGRESS).by(OrderRun::overload),
+      edit("Later commands overtake one that a node will retry", SOURCE, TABLE,
+        "predecessor.place, attempts > 1)", "predecessor.place, false)", OrderRun.PROGRESS).by(OrderRun::backlog),
+      edit("A leader holds each command behind a lost command for a whole timeout", SOURCE, SEQUENCER,
+        "oldest.sender.noteOverdueGap();", "", OrderRun.PROGRESS).by(OrderRun::fewConnections),
+      edit("A node sends commands past one that the leader will reject", SOURCE, TABLE,
+        "each.lastSend < lastSend", "false", OrderRun.PROGRESS).by(OrderRun::fewConnections));
   }
 }
