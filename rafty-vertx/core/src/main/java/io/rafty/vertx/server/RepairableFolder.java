@@ -4,6 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.log.files.OutvotedMark;
 import io.rafty.vertx.log.files.StorageLocation;
 import io.rafty.vertx.log.verify.Verifier;
 import io.rafty.vertx.node.repair.DataFolderRepairOperations;
@@ -67,8 +68,6 @@ public final class RepairableFolder implements DataFolderRepairOperations {
    */
   private static final Pattern HARD_STATE = Pattern.compile("rafty-applied|hard-state(-copy)?");
   private static final Pattern ENTRIES = Pattern.compile("\\d{19}\\.log");
-  /** A hash of the owner of the data, and the entry at which it was outvoted. */
-  private static final Pattern OUTVOTED = Pattern.compile("(outvoted-\\p{XDigit}+-)(\\d{1,18})");
   private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}-\\d{19}\\.snapshot");
 
   private final Disks disks;
@@ -131,23 +130,17 @@ public final class RepairableFolder implements DataFolderRepairOperations {
     }).mapEmpty();
   }
 
-  private static String outvotedPrefix(String clusterId, ServerId server) {
-    return "outvoted-" + Long.toHexString(31 * server.incarnation() + clusterId.hashCode()) + "-";
-  }
-
   @Override
   public Future<Long> outvotedAt(String clusterId, ServerId server) {
     Disk disk = disks.at("");
-    return disks.run(disk, () -> !disks.exists("") ? 0L : disk.list().stream().map(OUTVOTED::matcher)
-      .filter(name -> name.matches() && name.group(1).equals(outvotedPrefix(clusterId, server)))
-      .mapToLong(name -> Long.parseLong(name.group(2))).min().orElse(0));
+    return disks.run(disk, () -> !disks.exists("") ? 0L : new OutvotedMark(clusterId, server).indexIn(disk.list()));
   }
 
   @Override
   public Future<Void> markOutvoted(String clusterId, ServerId server, long index) {
     Disk disk = disks.at("");
     return disks.run(disk, () -> {
-      disk.open(outvotedPrefix(clusterId, server) + index).close();
+      disk.open(new OutvotedMark(clusterId, server).fileName(index)).close();
       disk.syncFolder();
       return index;
     }).mapEmpty();
@@ -297,7 +290,7 @@ public final class RepairableFolder implements DataFolderRepairOperations {
     @Override
     public Future<Void> move() {
       return move(log, HARD_STATE, name).compose(done -> move(log, ENTRIES, name))
-        .compose(done -> move(log, OUTVOTED, name))
+        .compose(done -> move(log, OutvotedMark.NAME, name))
         .compose(done -> move(snapshots, SNAPSHOT, snapshotsAside(name, snapshotsMoveUp)))
         .onSuccess(done -> {
           moved = true;

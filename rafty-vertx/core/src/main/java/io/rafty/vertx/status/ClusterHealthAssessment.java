@@ -24,6 +24,7 @@ enum ClusterHealthAssessment {
   ONLY_WITNESSES(Health.STOPPED, "start"),
   REPLACED(Health.STOPPED, "choose-cluster"),
   FAILED_LEADER_NEEDED(Health.STOPPED, "restart"),
+  OUTVOTED_LEADER(Health.STOPPED, "start"),
   TOO_FEW_CAN_STORE(Health.STOPPED, "check-disk"),
   NO_QUORUM(Health.STOPPED, "start"),
   TWO_CLUSTERS(Health.AT_RISK, "choose-cluster"),

@@ -56,11 +56,12 @@ final class Survey {
       .max(Comparator.comparingLong(Report::term));
     this.configuration = leader.map(Report::configuration).orElse(own.configuration());
     Map<String, StateFingerprint> fingerprints = new TreeMap<>();
-    reports.forEach((id, report) -> report.machine().fingerprint().ifPresent(found -> fingerprints.put(id, found)));
+    // a stopped server is known to be the one that differs, even if the majority that showed it does not respond now
+    reports.forEach((id, report) -> report.machine().fingerprint().filter(any -> outvotedAt(id).isEmpty())
+      .ifPresent(found -> fingerprints.put(id, found)));
     this.comparison = ReplicaComparison.of(fingerprints, configuration);
     this.diverged = comparison.diverged();
-    // a restart or a new version may hide the difference, but the server still waits for its repair
-    reports.keySet().forEach(id -> outvotedAt(id).ifPresent(index -> diverged.putIfAbsent(id, index)));
+    reports.keySet().forEach(id -> outvotedAt(id).ifPresent(index -> diverged.put(id, index)));
     members().forEach(member -> findings.put(member.id(), find(member.id())));
   }
 

@@ -146,9 +146,11 @@ final class Verdict {
     int hoped = margin(counts.or(id -> survey.silent(id) && survey.heard(id) && !survey.lags(id))
       .and(id -> margin < 0 || !survey.damaged(id)));
     List<String> diverged = where(id -> survey.condition(id) == Condition.DIVERGED);
+    boolean isOutvoted = survey.outvotedAt(leader.id()).isPresent();
     if (margin < 0) {
-      return hoped >= 0 ? unconfirmed() : halted();
-    } else if (leader.diskStalled() || leader.failedAt() > 0 || survey.isWitness(leader.id())) {
+      return hoped >= 0 ? unconfirmed()
+        : isOutvoted ? about(ClusterHealthAssessment.OUTVOTED_LEADER, leader.id()) : halted();
+    } else if (leader.diskStalled() || leader.failedAt() > 0 || isOutvoted || survey.isWitness(leader.id())) {
       return advising(ClusterHealthAssessment.LEADER_CANNOT_APPLY, List.of(leader.id()));
     } else if (survey.rival().isPresent()) {
       return about(ClusterHealthAssessment.TWO_CLUSTERS);

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.log.files.OutvotedMark;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -164,6 +165,18 @@ class RecoverTest {
     }
     assertArrayEquals(hard, Files.readAllBytes(folder.resolve("hard-state")));
     assertFalse(Files.exists(folder.resolve(AuditLog.NAME)));
+  }
+
+  @Test
+  void aSurvivorThatWasOutvotedIsPointedOutUntilItIsRecovered() throws IOException {
+    Path folder = temp.resolve("4");
+    Folders.write(folder, "4", 100);
+    Files.createFile(folder.resolve(new OutvotedMark(Folders.CLUSTER, new ServerId("4", 1)).fileName(57)));
+
+    String warning = "differs from that of a majority of the voters, at the latest since entry 57";
+    assertTrue(Program.run("recover", folder, "--dry-run", "--offline").err().contains(warning));
+    assertTrue(recoverNow(folder, name(folder)).ends(ExitCode.OK).err().contains(warning));
+    assertEquals("", Program.run("recover", folder, "--dry-run", "--offline").err());
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -234,6 +235,74 @@ public class OutvotedReplicaTest {
     diverge("c");
     awaitOutvoted("c");
     assertEquals(1, tallies.status().margin().orElseThrow());
+  }
+
+  @Test
+  void theStatusBlamesOnlyTheStoppedServerWhileAnotherIsDown() {
+    tallies.start();
+    diverge("c");
+    awaitOutvoted("c");
+    cluster.server("b").kill();
+    cluster.run(5_000);
+
+    ClusterStatus status = tallies.status();
+    assertTrue(status.headline().startsWith("Replicas differ: c, "), status::headline);
+    assertTrue(status.next().contains("rafty repair c"), status::next);
+  }
+
+  /** "b" needs a snapshot, which only "c" could send. */
+  @Test
+  void theStatusSaysHowToGoOnIfOnlyAStoppedServerCanLead() {
+    cluster.repairing();
+    tallies.start();
+    diverge("c");
+    awaitOutvoted("c");
+    cluster.server("b").kill();
+    tallies.load(500);
+    cluster.server("c").options(options -> options.setSnapshots(options.getSnapshots().setLogBytes(1_000)));
+    tallies.restart("c");
+    tallies.load(3_000);
+    cluster.server("a").kill();
+    tallies.restart("b");
+    cluster.run(20_000);
+
+    ClusterStatus status = tallies.status();
+    assertEquals("Stopped: c leads, but its state differs, and no other voter can take over", status.headline());
+    assertTrue(status.next().contains("restart c with compareReplicas off"), status::next);
+
+    cluster.server("c").options(options -> options.setCompareReplicas(false));
+    tallies.restart("c");
+    cluster.run(10_000);
+    assertEquals(tallies.read("c"), tallies.read("b"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void callersOfOtherServersGetTheirResultsInOrderWhileTheLeaderStops(boolean isAlreadyStopped) {
+    tallies.start();
+    if (isAlreadyStopped) {
+      // only "a" can win the next election
+      diverge("a");
+      awaitOutvoted("a");
+      tallies.lead("c");
+      cluster.isolate("b");
+      tallies.add(1);
+      cluster.server("c").kill();
+      cluster.heal();
+    } else {
+      tallies.tally("a").err(1_000_000);
+    }
+    List<Future<Buffer>> answers = new ArrayList<>();
+    for (int i = 0; i < 3_000; i++) {
+      answers.add(cluster.request("b", "1"));
+      cluster.run(1);
+    }
+    cluster.run(10_000);
+
+    assertEquals(List.of("a"), tallies.outvoted());
+    assertEquals(NONE, answers.stream().filter(each -> !each.succeeded()).map(Future::toString).distinct().toList());
+    List<Long> sums = answers.stream().map(answer -> Long.parseLong(answer.result().toString()) % 1_000_000).toList();
+    assertEquals(LongStream.range(sums.get(0), sums.get(0) + sums.size()).boxed().toList(), sums);
   }
 
   @Test

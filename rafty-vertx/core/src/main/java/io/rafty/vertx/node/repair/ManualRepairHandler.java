@@ -3,6 +3,8 @@ package io.rafty.vertx.node.repair;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.RaftCore;
@@ -24,8 +26,8 @@ final class ManualRepairHandler {
   private final QuarantineApprover permitIssuer;
   private final StartupRepair start;
   private final String self;
-  /** The preparation for the current request, which takes a snapshot and then reserves disk space. */
-  private Optional<Future<Void>> preparation = Optional.empty();
+  /** The result of {@link #prepare} for the current request. */
+  private Optional<Future<Boolean>> preparation = Optional.empty();
   private long requestedAt;
 
   ManualRepairHandler(NodeContext context, RaftCore core, SnapshotCoordinator snapshots,
@@ -70,12 +72,7 @@ final class ManualRepairHandler {
       preparation = Optional.empty();
     }
     requestedAt = context.now();
-    // a failed state machine cannot take a snapshot while its node runs
-    boolean copies = !context.options().isWitness() && core.appliedState().failedAt() == 0;
-    DataFolderRepairOperations folder = start.folder().orElseThrow();
-    Future<Void> ready = preparation.orElseGet(() -> (copies
-      ? snapshots.request().compose(reader -> reader.close().map(reader.size())) : Future.succeededFuture(0L))
-      .compose(folder::requireRoom).compose(enough -> folder.reserveRoom()));
+    Future<Boolean> ready = preparation.orElseGet(this::prepare);
     preparation = Optional.of(ready).filter(attempt -> !attempt.failed());
     if (ready.failed()) {
       return byHand(String.valueOf(ready.cause().getMessage()));
@@ -87,8 +84,28 @@ final class ManualRepairHandler {
       return new QuarantineDecision(QuarantineDecision.Verdict.LEADS, self + " is still the leader");
     }
     start.restartForRepair(new ApprovedRepair(new RepairReason(RepairReason.Cause.OPERATOR,
-      "an operator has asked for it", core.clusterId(), List.of(), true), members, copies));
+      "an operator has asked for it", core.clusterId(), List.of(), true), members, ready.result()));
     return QuarantineDecision.GRANTED;
+  }
+
+  /** Takes a snapshot if that is possible, and then reserves disk space. The result is true if it has taken one. */
+  private Future<Boolean> prepare() {
+    DataFolderRepairOperations folder = start.folder().orElseThrow();
+    return takeSnapshot().compose(size -> folder.requireRoom(size.orElse(0L)).compose(enough -> folder.reserveRoom())
+      .map(size.isPresent()));
+  }
+
+  /**
+   * Returns the size of the snapshot. A failed state machine cannot take one while its node runs. Nor can code whose
+   * deployment is unfinished, and that deployment may be waiting for this repair.
+   */
+  private Future<Optional<Long>> takeSnapshot() {
+    if (context.options().isWitness() || core.appliedState().failedAt() > 0) {
+      return Future.succeededFuture(Optional.empty());
+    }
+    return snapshots.request().compose(reader -> reader.close().map(Optional.of(reader.size())),
+      cause -> cause instanceof RejectedException rejected && rejected.overloadCause().equals(OverloadCause.UPGRADE)
+        ? Future.succeededFuture(Optional.empty()) : Future.failedFuture(cause));
   }
 
   private QuarantineDecision byHand(String why) {

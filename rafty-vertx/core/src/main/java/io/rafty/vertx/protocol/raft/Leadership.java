@@ -74,8 +74,13 @@ public final class Leadership {
 
   /** Rejects a client's command, unless this leader may append it. */
   public void admit() {
-    if (replica.applied().isStopped()) {
+    if (replica.applied().failedAt() > 0) {
       throw replica.applied().refusal();
+    }
+    if (replica.applied().outvotedAt() > 0) {
+      // the senders retry, because a majority of the voters can serve them
+      throw new RejectedException(RejectedException.Reason.NO_LEADER, "the state of the leader '" + replica.selfId()
+        + "' differs from that of a majority of the voters: retry when another server has taken over");
     }
     if (yielding()) {
       String target = transfer.map(Transfer::target).orElse(replica.selfId());

@@ -6,10 +6,12 @@ import io.rafty.vertx.input.internal.SnapshotLogCheck;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.files.Finding.Severity;
+import io.rafty.vertx.log.files.OutvotedMark;
 import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.log.verify.Verifier.Mode;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.session.NumberFloor;
+import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.tool.folder.AuditLog;
 import io.rafty.vertx.tool.folder.DataFolder;
 import io.rafty.vertx.tool.folder.FileOwnershipTransfer;
@@ -123,6 +125,7 @@ public final class RecoverCommand implements Callable<Integer> {
     Survivor self = RecoveryPlan.name(report);
     boolean complete = report.configuration().clusterId().equals(report.hardState().clusterId());
     boolean interrupted = !complete && before.isPresent();
+    warnIfOutvoted(report.hardState());
     if (!offline) {
       askOthers(report.configuration(), self, interrupted, drops);
     }
@@ -165,6 +168,22 @@ public final class RecoverCommand implements Callable<Integer> {
     format.print(context.out(), result, out -> out.println(dryRun ? "Nothing was changed: this was a dry run."
       : "Done. The audit log is " + place.resolve(AuditLog.NAME) + "."));
     return ExitCode.OK.number();
+  }
+
+  /** A recovery ends the stop of an outvoted server, and gives its state to all servers that join. */
+  private void warnIfOutvoted(HardState owner) throws IOException {
+    Disk disk = FolderDisk.readOnly(place, bytes -> { });
+    try {
+      long index = new OutvotedMark(owner.clusterId(), owner.server()).indexIn(disk.list());
+      if (index > 0) {
+        context.err().println("rafty: the state of this server differs from that of a majority of the voters, at the"
+          + " latest since entry " + index + ", and a recovery here keeps that state. To keep the state of the"
+          + " majority, recover another survivor, and leave this one out of --survivors. That loses the entries that"
+          + " only this server has");
+      }
+    } finally {
+      disk.close();
+    }
   }
 
   private static void change(DataFolder folder, Runnable writing) throws IOException {
