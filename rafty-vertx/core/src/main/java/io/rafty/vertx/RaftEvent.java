@@ -95,7 +95,7 @@ public sealed interface RaftEvent {
 
   /**
    * The state of a member differs from that of the others. Every server that learns of it reports it, including that
-   * member. Nothing is stopped. See {@link RaftOptions#isCompareReplicas()}.
+   * member, which may then stop serving: see {@link RaftOptions#isCompareReplicas()}.
    *
    * @param index the first entry after which a difference is known; the cause may be earlier. 0 when the member no
    *              longer differs, or has been removed

@@ -65,7 +65,8 @@ public interface StateMachine {
   /**
    * The version of this state machine's code. Raise it whenever a command, its effect or its result changes, or a new
    * one is added: the results of servers with different versions are not compared, and {@link #versionReached} tells
-   * when all have the new one. The status shows it for each server. By default it is 0.
+   * when all have the new one. Otherwise the first changed server differs from the others, and stops serving. The
+   * status shows the version for each server. By default it is 0.
    */
   default int machineVersion() {
     return 0;
@@ -116,9 +117,10 @@ public interface StateMachine {
 
   /**
    * A hash of the whole state, equal on all servers with the same state and {@link #machineVersion()}. Servers always
-   * compare the results of commands; a digest also reveals differences that no result shows. Called on the node's
-   * context between two commands, at most about once per second, and less often if it is slow. The next command waits
-   * for the Future.
+   * compare the results of commands; a digest also reveals differences that no result shows. A server whose digest
+   * differs from the majority's stops serving, so the digest must not depend on the order of a {@code HashMap}, or on
+   * whether the state was restored. Called on the node's context between two commands, at most about once per second,
+   * and less often if it is slow. The next command waits for the Future.
    *
    * @return by default empty, and then it is not called again. A failure is logged, and the node continues
    */

@@ -14,6 +14,7 @@ import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.service.Since;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.tool.SimulatedTool;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.HashMap;
@@ -86,7 +87,8 @@ class OutvotedServiceTest {
 
   static Stream<Service<?, ?>> fixes() {
     return Stream.of(CORRECT, hotel(LargerHotel.class, LargerHotel::guests, Guest::new),
-      hotel(SmallerHotel.class, SmallerHotel::guests, Guest::new).version(1));
+      hotel(SmallerHotel.class, SmallerHotel::guests, Guest::new).version(1),
+      hotel(LoudHotel.class, LoudHotel::guests, LoudGuest::new).version(1));
   }
 
   private void start(String id, Service<?, ?> code) {
@@ -132,6 +134,27 @@ class OutvotedServiceTest {
     assertNotEquals("c", leader.id());
     assertEquals(term, leader.state().term());
     assertEquals("[]", cluster.await(on("a").read(new Rooms())));
+  }
+
+  /** One server has applied the entry that raises the numbers, and the others get it in a snapshot. */
+  @Test
+  void aRecoveryEndsTheStopAndItsRaisedNumbersStopNobody() {
+    IDS.forEach(id -> cluster.server(id).kill());
+    new SimulatedTool(cluster).recover(cluster.server("c"));
+    start("c", CORRECT);
+    cluster.run(5_000);
+    cluster.await(cluster.server("c").node().snapshot()).close();
+    for (String id : List.of("a", "b")) {
+      cluster.server(id).wipe();
+      cluster.server(id).changedCluster();
+      start(id, CORRECT);
+      cluster.run(10_000);
+    }
+    cluster.await(on("c").request(new CheckIn(2)));
+    cluster.run(10_000);
+
+    assertEquals(IDS, Story.leader(cluster).state().configuration().voters().stream().sorted().toList());
+    IDS.forEach(id -> assertEquals("[1, 2]", cluster.await(on(id).read(new Rooms()))));
   }
 
   @ParameterizedTest

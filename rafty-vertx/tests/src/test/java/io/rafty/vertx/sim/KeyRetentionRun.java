@@ -11,6 +11,7 @@ import io.rafty.vertx.message.ClientCommand;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
+import io.rafty.vertx.sim.invariant.NoAlarm;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -65,11 +66,12 @@ public final class KeyRetentionRun {
   private final Set<String> acknowledged = new HashSet<>();
   /** For each command without a key, in the order of sending, the node that has sent it. */
   private final Map<String, RaftNode> senders = new LinkedHashMap<>();
+  private final NoAlarm noAlarm = new NoAlarm();
   private int sessions;
   private int oldestRetried;
 
   private KeyRetentionRun(long seed, Plant plant) {
-    cluster = SimCluster.of(seed);
+    cluster = SimCluster.of(seed).watch(noAlarm);
     random = cluster.world().split();
     usesService = seed % 3 == 1;
     hasSmallHeap = seed % 2 == 1;
@@ -120,6 +122,7 @@ public final class KeyRetentionRun {
       throw new Violation(RECOVERY, last.cause().toString());
     }
     checkPayments();
+    noAlarm.check();
   }
 
   private void traffic(int steps, boolean withFaults) {
