@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.log.files.OutvotedMark;
+import io.rafty.vertx.log.verify.OutvotedMark;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.RecoveredLog;

@@ -1,4 +1,4 @@
-package io.rafty.vertx.log.files;
+package io.rafty.vertx.log.verify;
 
 import io.rafty.vertx.ServerId;
 import java.util.List;
