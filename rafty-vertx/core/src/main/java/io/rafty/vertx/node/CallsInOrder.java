@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Like {@link Env#call}, but a call on the context itself does not overtake the calls that are on their way to it. Those
- * may come from the same thread, because an HTTP handler runs on a duplicate of its verticle's context.
+ * Like {@link Env#call}, but a call on the context itself does not overtake the calls that are on their way to it.
+ * Those may come from the same thread, because an HTTP handler runs on a duplicate of its verticle's context.
  */
 public final class CallsInOrder {
 

@@ -147,8 +147,12 @@ public final class RecoverCommand implements Callable<Integer> {
           : ". It was interrupted" + (dryRun ? ": run it without --dry-run." : ", and is complete now."))));
       return ExitCode.OK.number();
     }
-    RecoveryPlan plan = RecoveryPlan.of(report, named, interrupted, drops,
-      context.newClusterId(report.configuration().clusterId()));
+    return carryOut(RecoveryPlan.of(report, named, interrupted, drops,
+      context.newClusterId(report.configuration().clusterId())), folder, drops, result);
+  }
+
+  /** Prints the plan, and changes the folder unless this is a dry run. */
+  private int carryOut(RecoveryPlan plan, DataFolder folder, boolean drops, JsonObject result) throws IOException {
     NumberFloor numbers = floors.choose(context.clock());
     if (!format.json()) {
       print(plan, drops, numbers);
