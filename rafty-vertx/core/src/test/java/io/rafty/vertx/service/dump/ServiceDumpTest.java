@@ -92,7 +92,7 @@ class ServiceDumpTest {
     for (String other : List.of("", "[]", "{'format':1}", "{'a", "\0\1")) {
       assertEquals(DumpException.Kind.NOT_A_SERVICE, failure(other, ""));
     }
-    for (String broken : List.of(head(6, "") + "{}", head(3, ""), head(3, SCHEMA) + "{'all':[1,{")) {
+    for (String broken : List.of(head(99, "") + "{}", head(3, ""), head(3, SCHEMA) + "{'all':[1,{")) {
       assertEquals(DumpException.Kind.UNREADABLE, failure(broken, ""));
     }
   }
