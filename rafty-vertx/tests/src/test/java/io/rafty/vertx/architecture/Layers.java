@@ -168,6 +168,8 @@ final class Layers {
     // VertxEnv needs internals for logging, tracing, noticing that a context closes, and timers without a delay
     new Row(".node.VertxEnv", "java.io.PrintStream io.vertx.core.internal.logging.Logger* "
       + "io.vertx.core.internal.(ContextInternal|PromiseInternal|CloseFuture) io.netty.(channel|util.concurrent).*"),
+    // these classes keep the order of their callers, as a node does
+    new Row(".client.RaftClient .shared.access.StateAccess", ".node.CallsInOrder"),
     // these classes share the time of an event loop with the nodes
     new Row(".http.Bodies .http.events.ServerSentEvents .service.BrowserEventFeed", ".node.(BulkWork|HttpWork)"),
     new Row("..(WorkSlicer|PacedSnapshotChunks|SharedDataThrottle|Sidecar)", ".node.BulkWork"),
