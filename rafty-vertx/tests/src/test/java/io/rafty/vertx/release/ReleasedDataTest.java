@@ -217,10 +217,10 @@ class ReleasedDataTest {
     }
   }
 
-  /** Restores a backup into the folder of server 1. */
+  /** Restores a backup into the folder of server 1. Services continue with the next id that they have stored. */
   static void restore(Path backup, Path data) {
     rafty("verify", backup);
-    rafty("restore", backup, data.resolve("1"), "--id", "1", "--address", "localhost:1");
+    rafty("restore", backup, data.resolve("1"), "--id", "1", "--address", "localhost:1", "--next-id", "1");
   }
 
   private static void serviceIsRestored(String name, Path backup, Path data, JsonObject contents) throws IOException {
