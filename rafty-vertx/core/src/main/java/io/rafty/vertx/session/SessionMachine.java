@@ -322,7 +322,7 @@ public final class SessionMachine implements StateMachine {
     } else if (head.kind() == Envelope.KEYED && table.digests().renew(head.session(), table.time())) {
       return Future.succeededFuture(Answer.FORGOTTEN);
     }
-    if (head.since() < (known.isPresent() ? known.get().floor() : table.forgotten())) {
+    if (head.since() < floorOf(known)) {
       return Future.succeededFuture(Answer.expired(index));
     }
     if (transaction.isPresent() && transaction.get().answer().isEmpty()) {
@@ -378,7 +378,12 @@ public final class SessionMachine implements StateMachine {
   public boolean isDuplicate(Envelope command) {
     Optional<Session> known = table.peek(command.session());
     return (known.isPresent() ? known.get().answer(command.number()).isPresent() : table.hasDigestOf(command))
-      || command.since() < (known.isPresent() ? known.get().floor() : table.forgotten());
+      || command.since() < floorOf(known);
+  }
+
+  /** A command that was first sent before this entry may have been applied in a session that is now forgotten. */
+  private long floorOf(Optional<Session> known) {
+    return known.isPresent() ? known.get().floor() : table.forgotten();
   }
 
   /** The highest number that was applied or given up in that session; 0 if it is unknown. Changes nothing. */
