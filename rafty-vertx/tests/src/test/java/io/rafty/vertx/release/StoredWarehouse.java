@@ -112,9 +112,9 @@ record StoredWarehouse(StoredCluster cluster, Warehouse deployment, JsonObject c
     }
   }
 
-  /** Waits until the consumer's replicated position has reached the given event. */
+  /** Waits until the consumer's replicated position has passed so many events. Their numbers jump at a restore. */
   void awaitPosition(int position) {
-    long expected = answer(at(0)::lastChange) - position;
+    long expected = events(0).size() - position;
     AtomicLong lag = new AtomicLong(-1);
     cluster.node(0, "").measure(new RaftMeasurements() {
       @Override
