@@ -9,8 +9,11 @@ import java.util.concurrent.atomic.AtomicReference;
  * A state machine that applies all waiting commands in one call, so that they share one thread switch and one
  * transaction. The node never waits to fill a batch: a batch contains the commands that were committed while the
  * previous batch was being applied. The first batches are small, as are batches of commands with large results.
+ *
+ * <p>A batch has at most 1,024 commands or about 4 MiB. Its results stay in memory until it ends. If they exceed their
+ * share of the heap, further results above 1 KiB can be dropped, and their callers get an unknown outcome.
  */
-public interface BatchStateMachine extends StateMachine {
+public interface BatchStateMachine extends TimeAwareStateMachine {
 
   /**
    * Applies the commands in order; each command sees the changes of the commands before it. Called on the node's
@@ -21,12 +24,6 @@ public interface BatchStateMachine extends StateMachine {
    *     commands one by one to find the command that fails
    */
   Future<Void> apply(CommandBatch batch);
-
-  /** Applies a batch of one command, with the cluster time 0. The node does not call this. */
-  @Override
-  default Future<Buffer> apply(long index, Buffer command) {
-    return apply(index, 0, command);
-  }
 
   /** Applies a batch of one command. The node calls this only for commands that went through a migration. */
   @Override

@@ -16,7 +16,10 @@ import java.util.OptionalLong;
  * <p>Any other exception or failed Future is a bug, after which the state is uncertain. The server then applies no more
  * commands and answers no more requests from this state until it is restarted. If this happens on one server, the
  * others continue. If it happens on all servers, the cluster stops at that command until a version is deployed that can
- * apply it, or until an operator skips it with {@link RaftNode#skip}.
+ * apply it, or until an operator skips it with {@link RaftNode#skip}. An {@link OutOfMemoryError} can stop the node.
+ *
+ * <p>A state machine that wraps another one must implement the same interface, and forward every method. That of a
+ * service cannot be wrapped.
  *
  * <p>For a state in memory, {@code io.rafty.vertx.service.Service} implements all of this from records and functions.
  * For work on another thread, see {@link BatchStateMachine}. For a state in a database, see {@link
@@ -27,7 +30,8 @@ public interface StateMachine {
   /**
    * Applies one committed command. Called on the node's context, one command at a time, in the order of the log, once
    * for each command after {@link #lastApplied()}. It must not block: return the Future of {@code executeBlocking}
-   * instead. The next command waits for that Future.
+   * instead. The next command waits for that Future. If it never completes, the server reports that, and hands its
+   * leadership to a healthy server.
    *
    * @param index   the position of the command in the log; it grows, with gaps
    * @param command the bytes that were passed to {@link RaftNode#request}
@@ -40,7 +44,8 @@ public interface StateMachine {
 
   /**
    * The same with the cluster time, for a state machine whose data expires. The node calls this method; a state machine
-   * that wraps another one must pass the call on. By default it ignores the time.
+   * that wraps another one must pass the call on. By default it ignores the time. Implement {@link
+   * TimeAwareStateMachine} to write only this overload.
    *
    * @param clusterMillis the cluster time in milliseconds. It is stored in the log with the command, so it is the same
    *                      on every server and in every replay, and it never goes back. It starts at 0 and advances with
@@ -141,7 +146,8 @@ public interface StateMachine {
 
   /**
    * Answers a query from the current state, and changes nothing. Called on the node's context, never while a command is
-   * being applied. A query runs on one server only, so it need not be deterministic.
+   * being applied. A query runs on one server only, so it need not be deterministic. Neither the next command nor
+   * {@link #restore} waits for its Future, so a query on a worker thread must read from a consistent view.
    *
    * @param query the bytes that were passed to {@link RaftNode#read}
    * @return the answer, which must show the state at one moment, now or later. A failure is passed on to the caller,
