@@ -54,7 +54,7 @@ class ModulePathTest {
   @Tag("full")
   void theStarterRunsWithTheDescriptorOfTheManualAndAnswersTheCommandLine(String jdk) throws IOException {
     String descriptor = Pattern.compile("(?s)module example \\{.*?}")
-      .matcher(Files.readString(Path.of("../src-docs/embedding.adoc"))).results().findFirst().orElseThrow().group();
+      .matcher(Files.readString(Path.of("../src-docs/raft-library.adoc"))).results().findFirst().orElseThrow().group();
     String path = modules(name -> !name.matches("io.rafty.vertx.(cluster|shared|client|testkit)|io.vertx.healthcheck"));
     String monitoring = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
       .filter(jar -> jar.matches(".*/(micrometer|prometheus-metrics|vertx-health-check)-[^/]*"))

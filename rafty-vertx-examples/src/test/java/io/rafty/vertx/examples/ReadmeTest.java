@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** README and that of the examples agree with the sources, and with running servers. */
 class ReadmeTest {
@@ -91,13 +93,15 @@ class ReadmeTest {
     assertTrue(planted > claimed, "the tables list only " + planted + " bugs");
   }
 
-  @Test
-  void theMinimalApplicationIsAFileOfTheExamples() throws IOException {
-    String name = "rafty-vertx-examples/src/main/java/io/rafty/vertx/examples/MinimalApplication.java";
+  @ParameterizedTest
+  @CsvSource({"CounterApplication, static final class, private Counter",
+    "MinimalApplication, record Book, public static void main"})
+  void aListingIsAPartOfAnExample(String example, String first, String after) throws IOException {
+    String name = "rafty-vertx-examples/src/main/java/io/rafty/vertx/examples/" + example + ".java";
     assertTrue(Readme.text(Readme.MAIN).contains(name), name);
     String source = Files.readString(ROOT.resolve(name));
-    String main = source.substring(source.indexOf("  record Book"), source.indexOf("\n  private Minimal"));
-    assertTrue(Readme.text(Readme.MAIN).contains("```java\n" + main.replaceAll("(?m)^  ", "") + "```"), main);
+    String part = source.substring(source.indexOf("  " + first), source.indexOf("\n  " + after));
+    assertTrue(Readme.text(Readme.MAIN).contains("```java\n" + part.replaceAll("(?m)^  ", "") + "```"), part);
   }
 
   @Test

@@ -47,8 +47,20 @@ class ShutdownTest {
   }
 
   @Test
-  void theApplicationOfReadmeClosesVertx(@TempDir Path folder) throws IOException, InterruptedException {
+  void theGuestBookClosesVertx(@TempDir Path folder) throws IOException, InterruptedException {
     stopsInOrder(folder, MinimalApplication.class.getName(), 2);
+  }
+
+  @Test
+  void theCounterOfReadmeCountsAndEndsIfItsPortIsTaken(@TempDir Path folder) throws IOException, InterruptedException {
+    ProcessBuilder server = server(folder, CounterApplication.class.getName(), FreePorts.take(1));
+    Process first = server.start();
+    try (BufferedReader log = first.inputReader()) {
+      assertTrue(log.lines().anyMatch("visit 2 is from a"::equals));
+      server.start().waitFor();
+    } finally {
+      first.destroyForcibly().waitFor();
+    }
   }
 
   /** The starter's hook waits for the requests in progress, and a stream of events would use all of that time. */

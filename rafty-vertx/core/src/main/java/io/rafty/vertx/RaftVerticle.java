@@ -120,6 +120,10 @@ public final class RaftVerticle extends VerticleBase {
    * <p>The routes for clients and operators are mounted only behind {@link SecurityOptions#getClientSecretPath()} or
    * {@link #authenticate}, because such a router is often public.
    *
+   * <p>With a secret, the routes check no certificate, so a proxy may end TLS. The node reloads its secrets and the
+   * certificate of its outgoing connections. Its warning about an expiring certificate checks the files, and not the
+   * certificate that the application's server is using.
+   *
    * @throws IllegalStateException for the verticle of a group, which its server serves
    */
   public RaftVerticle mountOn(Router router) {

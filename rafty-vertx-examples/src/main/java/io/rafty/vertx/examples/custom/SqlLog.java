@@ -88,7 +88,7 @@ final class SqlLog implements Log {
     }
   }
 
-  // tag::writes[]
+  // tag::append[]
   @Override
   public Future<Void> append(HardState state, List<LogEntry> entries) {
     return transaction(db -> {
@@ -110,6 +110,7 @@ final class SqlLog implements Log {
       }
     });
   }
+  // end::append[]
 
   @Override
   public Future<Void> compact(long index, long term) {
@@ -133,7 +134,6 @@ final class SqlLog implements Log {
       return true;
     }).mapEmpty();
   }
-  // end::writes[]
 
   @Override
   public Future<List<LogEntry>> read(long fromIndex, int maxEntries, long maxBytes) {

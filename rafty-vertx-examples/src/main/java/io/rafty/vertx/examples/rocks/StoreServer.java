@@ -18,7 +18,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Serves the {@link Store} over HTTP. Arguments: the id of this server, its port, and the addresses of all servers. */
+/**
+ * Serves the {@link Store} over HTTP. Arguments: the id of this server, its port, and the addresses of all servers. Its
+ * routes are {@code PUT /values/KEY?ttl=MILLIS}, {@code GET /values/KEY} and {@code POST /values/KEY?add=NUMBER}.
+ */
 public final class StoreServer {
 
   private static final int MAX_VALUE_BYTES = 128 << 10;

@@ -57,7 +57,10 @@ public final class DnsPeersProvider implements PeersProvider, BuiltInMarker {
       Objects.requireNonNull(serviceName, "serviceName"), port, dns);
   }
 
-  /** Connects to the servers through {@code peers}, and closes them with this provider. */
+  /**
+   * Connects to the servers through {@code peers}, and closes them with this provider. Use this with keys or secrets.
+   * With TLS, include the IP addresses in the certificates, or turn off {@code verifyHosts}.
+   */
   public static DnsPeersProvider create(Vertx vertx, HttpPeers peers, String serviceName, int port,
                                         DnsClientOptions dns) {
     return new DnsPeersProvider(vertx, peers, serviceName, port, dns);

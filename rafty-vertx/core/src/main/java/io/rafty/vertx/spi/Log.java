@@ -20,8 +20,11 @@ import java.util.Optional;
  * <p><b>A failed write or sync is final.</b> The log and its node have then failed. After a failed fsync the content of
  * the disk is uncertain, so a retry that succeeds would prove nothing.
  *
- * <p>To write your own, see <a href="../../../../../custom-log-and-transport.html">Your own log and transport</a>,
- * and test it with {@code LogConformance}. The node checks its results, and stops if they break this contract.
+ * <p>To write your own, see <a href="../../../../../raft-library.html#_write_a_log">Write a log</a>, and test it with
+ * {@code LogConformance}. The node checks its results, and stops if they break this contract. It cannot notice a lost
+ * vote, a write that completes before it is synced, or a second process that uses the log. Any failure that is not
+ * described here can stop the node, and a Future that does not complete is reported as the condition {@code
+ * call-overdue}. A log that wraps another one must forward every method.
  */
 public interface Log {
 
@@ -119,7 +122,8 @@ public interface Log {
 
   /**
    * Whether the entries take up heap, and are lost when the process ends. Snapshots then come at a fixed interval,
-   * however large the state is, and may be in memory too.
+   * however large the state is, and may be in memory too. A durable log must return false, or its server cannot restart
+   * after a snapshot in memory.
    */
   default boolean inMemory() {
     return false;

@@ -8,9 +8,11 @@ import io.vertx.core.Handler;
  * A connection to another server. {@link io.rafty.vertx.http.HttpPeers} uses HTTP, {@link InProcessPeers} stays within
  * the process.
  *
- * <p>To write your own, see <a href="../../../../../custom-log-and-transport.html">Your own log and transport</a>.
+ * <p>To write your own, see <a href="../../../../../raft-library.html#_write_a_transport">Write a transport</a>.
  * {@link io.rafty.vertx.http.WireCodec#peer} makes a peer from a function that sends bytes, and {@code PeerConformance}
- * tests any peer.
+ * tests any peer. Without that codec, pass incoming requests to {@code RaftNode.endpoint()}, and preserve every field of
+ * each message, and the reason of each {@code RejectedException}. If addresses can change, as those of pods do, connect
+ * to the result of {@code NameResolver.lookUp}, because a Vert.x client may keep the first IP address of a name.
  *
  * <p>Implementations need no timeouts: the node closes a peer that stays silent, and asks its {@link PeersProvider} for
  * a new peer. Futures may complete on any thread. On any transport error they must fail; the node then treats the

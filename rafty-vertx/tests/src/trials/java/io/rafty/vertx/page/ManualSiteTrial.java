@@ -121,7 +121,7 @@ class ManualSiteTrial {
 
   @Test
   void codeHasColoursInLightAndDark() {
-    browser.open(SITE.resolve("embedding.html").toUri().toString());
+    browser.open(SITE.resolve("raft-library.html").toUri().toString());
     Object light = colour("pre .k");
     assertNotEquals(colour("pre"), light);
     browser.look(1400, 900, true);

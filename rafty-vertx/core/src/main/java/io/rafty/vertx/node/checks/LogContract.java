@@ -32,7 +32,7 @@ final class LogContract {
   static LogUnavailableException violation(String method, String rule, String found) {
     return new LogUnavailableException("the Log of this application is faulty. " + method + ": " + rule + ", but "
       + found + ". Do not restart this server on the same data, and keep the data of all servers. Fix the Log, and test"
-      + " it with LogConformance: see 'Your own log and transport' in the manual");
+      + " it with LogConformance: see 'Write a log' in the manual");
   }
 
   /** Checks that the fields in the result of open() are consistent with each other. */
