@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** "Troubleshooting" and "Cluster manager failures" quote what callers really see. */
+/** "Troubleshooting" quotes what callers really see. */
 class CommonErrorsTest {
 
   private static final Buffer HELLO = Buffer.buffer("hello");
@@ -73,10 +73,7 @@ class CommonErrorsTest {
   private Path folder;
 
   CommonErrorsTest() throws IOException {
-    String manager = Files.readString(Path.of("../src-docs/cluster-manager-failures.adoc"));
-    entries = Stream.of(Files.readString(Path.of("../src-docs/errors.adoc")),
-      manager.substring(manager.indexOf("== Error messages")))
-      .flatMap(page -> Stream.of(page.split("(?m)^=== ")).skip(1)).toList();
+    entries = Stream.of(Files.readString(Path.of("../src-docs/errors.adoc")).split("(?m)^=== ")).skip(1).toList();
     quotes = entries.stream().flatMap(entry -> entry.lines().filter(line -> line.startsWith(" "))
       .map(line -> new Quote(entry.lines().findFirst().orElseThrow(), line.strip()))).toList();
   }

@@ -3,7 +3,12 @@ package io.rafty.vertx.cluster;
 import io.rafty.vertx.RaftException;
 import java.util.Objects;
 
-/** The cluster manager cannot do what was asked. */
+/**
+ * The cluster manager cannot do what was asked.
+ *
+ * <p>If a node cannot join within {@code joinTimeout}, {@code buildClustered} fails with this exception, whose message
+ * ends with the reason.
+ */
 public final class ClusterException extends RaftException {
 
   /** The reason of a failure. */

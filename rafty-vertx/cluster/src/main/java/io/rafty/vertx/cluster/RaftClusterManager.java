@@ -91,6 +91,10 @@ public final class RaftClusterManager implements ClusterManager {
    * property {@code rafty.cluster.config} names, or else from {@code rafty-cluster.json} on the class path, if there is
    * one. Variables of the environment such as {@code RAFTY_CLUSTER_DNS} override these, and system properties such as
    * {@code rafty.cluster.dns} override both.
+   *
+   * <p>An unknown name with one of these prefixes makes the start fail. An empty value counts as not set, so that an
+   * unset variable in a script cannot remove a secret or a data folder. Clear a list with {@code []}. A manager from
+   * {@link #create} ignores all three sources.
    */
   public RaftClusterManager() {
     this.given = Optional.empty();
@@ -156,6 +160,9 @@ public final class RaftClusterManager implements ClusterManager {
    *
    * <p><b>First make sure that these nodes have stopped, and that this node reaches all nodes that run.</b>
    * Otherwise there are two clusters, and a lock can have two holders. Never call this method because of a timeout.
+   *
+   * <p>The declaration ends when a node responds at that address again. An address at which a process rejects this
+   * node's credentials is accepted, because another application may be using it now.
    *
    * @param addresses {@code host:port} each
    * @return succeeds when the declaration is in effect. Fails as {@link #overview()} does, or with

@@ -18,8 +18,8 @@ public final class ClockWarning {
   private static final long LOG_INTERVAL_MILLIS = 60_000;
 
   private static final String ADVICE = ". Check the clocks, and synchronize them, for example with NTP. If fencing"
-    + " tokens were taken from a clock that is ahead, they can decrease after a full outage: see \"A clock is"
-    + " wrong\" in the manual";
+    + " tokens were taken from a clock that is ahead, they can decrease after a full outage: see 'Wrong clocks' in the"
+    + " manual";
 
   private final Self self;
   private Set<String> logged = Set.of();

@@ -13,6 +13,13 @@ import java.util.Optional;
  *
  * <p>The markers have a small file of their own. A snapshot would also keep them, but on a slow disk it delays the log
  * until the leader steps down, and the next leader writes the next marker.
+ *
+ * <p>The sync of that file, {@code rafty-markers}, begins within 2% of {@code nodeTimeout} after a marker was applied.
+ * After a restart, the replica reports the saved markers until it has applied its log that far again. It ignores and
+ * rewrites a file that is damaged, names another member or cluster, reaches beyond the log, or contradicts the applied
+ * markers. An outdated file is a prefix of the same history, and so cannot prove a fork that came later. A leader steps
+ * down if a write to its log takes more than a fifth of {@code nodeTimeout}, or twice that if it may have waited behind
+ * this file.
  */
 final class MarkerStore {
 
