@@ -57,6 +57,13 @@ import java.util.function.Supplier;
  *
  * <p>Deploy it once, as a single instance, on an event loop. Deploying fails with the cause if the port is in use.
  * Undeploying stops the nodes first, each of which hands leadership over.
+ *
+ * <p>A checkpoint moves a group's entries from the journal to its folder when the journal fills up, every 30 s, and
+ * when the group stops. Terms, votes and appends of 128 KiB or more bypass the journal. So does a group that writes
+ * alone, or fewer than 8 times in 30 s, and every group while the journal is full or after it has failed. After a
+ * crash, a group's entries wait in a file {@code journal/NAME.….parked} until the group is deployed. They are never
+ * removed automatically, and a new group with that name does not get them. If the files of one group fail or stall,
+ * only that group stops. A server has 8 threads for the disk, and a group's first log file has 64 KiB.
  */
 public final class RaftGroups extends VerticleBase {
 
@@ -119,6 +126,11 @@ public final class RaftGroups extends VerticleBase {
    * IllegalStateException} if this server is not deployed, or already has a group of that name, and with {@link
    * IllegalArgumentException} if the server's connections cannot carry the group's largest command.
    *
+   * <p>A new group first waits for all of its servers, except read replicas: 2 election timeouts for a server that is
+   * down, and 20 for one that has not deployed the group. Then a majority bootstraps it, provided that the servers have
+   * the same {@code peers}, and that each server of the majority has been in contact with all others since its data
+   * folder was created. On a case-insensitive file system, two names must differ by more than their case.
+   *
    * @param name         1 to 64 ASCII letters, digits and {@code . _ -}, beginning with a letter or digit
    * @param groupOptions the group's peers (addresses of servers), priority, timeouts, limits and so on. Node id, host,
    *                     port, address, data folder, zone and security are those of the server. On a server that
@@ -138,6 +150,10 @@ public final class RaftGroups extends VerticleBase {
    * this on one server that has the group, deployed or not. May be called from any thread.
    *
    * <p>Where the name may be used again meanwhile, as in a retry, use {@link #delete(String, String)}.
+   *
+   * <p>A folder is set aside in {@code deleted} of the data folder, or in {@code groups/.deleted} if {@code groups} is
+   * on a disk of its own. If two clusters have this name, as after a restore, both end, and the folders of the other
+   * one are set aside.
    *
    * @return completes when this server has removed its copy, and a majority of the voters has stopped the group for
    *     good; or when a majority of the servers knows no such group. Fails with {@link UnknownOutcomeException} if the

@@ -168,6 +168,9 @@ public final class RaftVerticle extends VerticleBase {
    *
    * <p>The handler may be asynchronous. The library's routes keep their bodies meanwhile, and so do routes that were
    * created with {@code Routes.withBody}.
+   *
+   * <p>With a handler, clients do not need the secret of the servers. A stream of a {@code RaftClient} passes the
+   * handler once, can do only what its path and parameters allow, and lasts for at most 10 s or the idle timeout.
    */
   public RaftVerticle authenticate(Handler<RoutingContext> handler) {
     checkNotDeployed("authenticate");

@@ -162,7 +162,11 @@ public final class SecurityOptions {
     return isTls() && requireCertificates || !secretPath.isEmpty() || isClientPortOwn();
   }
 
-  /** The file with the server's private key, or the store with key and certificates. Empty for no TLS. */
+  /**
+   * The file with the server's private key, or the store with key and certificates. Empty for no TLS.
+   *
+   * <p>A PEM key must be an RSA or EC key without a password, in a UTF-8 file.
+   */
   public String getKeyPath() {
     return keyPath;
   }
@@ -195,7 +199,12 @@ public final class SecurityOptions {
     return this;
   }
 
-  /** The file whose first line is the password of the stores in {@link #getKeyPath()} and {@link #getTrustPath()}. */
+  /**
+   * The file whose first line is the password of the stores in {@link #getKeyPath()} and {@link #getTrustPath()}.
+   *
+   * <p>The file is UTF-8. Spaces are part of the password, but a byte order mark and the line end are not. A control
+   * character is rejected.
+   */
   public String getStorePasswordPath() {
     return storePasswordPath;
   }
@@ -247,6 +256,8 @@ public final class SecurityOptions {
    * Servers send the first one with their requests, and accept all of them. Clients need one too, unless they have a
    * secret, an authentication handler or certificates of their own. Without TLS, anyone who can read the traffic learns
    * the secret. Empty for none.
+   *
+   * <p>The file is UTF-8, and has no comments. A byte order mark and white space around a secret are ignored.
    */
   public String getSecretPath() {
     return secretPath;
@@ -319,6 +330,10 @@ public final class SecurityOptions {
 
   /**
    * Milliseconds between checks for changed keys, certificates and secrets, which are used at once; 0 for no checks.
+   *
+   * <p>A reload is rejected if a key does not match its certificate, or if the server's own CAs would reject the
+   * certificate because of its dates, its chain or its key usage. At startup, such a certificate causes only a warning.
+   * Revocation lists are reloaded too, and Vert.x ignores their dates.
    */
   public long getReloadInterval() {
     return reloadInterval;
@@ -411,7 +426,11 @@ public final class SecurityOptions {
     return this;
   }
 
-  /** Key and certificate as Vert.x options, for what files do not cover; instead of {@link #getKeyPath()}. */
+  /**
+   * Key and certificate as Vert.x options, for what files do not cover; instead of {@link #getKeyPath()}.
+   *
+   * <p>JSON omits keys that are set in this way, and cannot be read back then.
+   */
   public Optional<KeyCertOptions> getKeyCertOptions() {
     return keyCertOptions;
   }

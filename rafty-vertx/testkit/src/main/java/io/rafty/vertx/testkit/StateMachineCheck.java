@@ -28,6 +28,11 @@ import java.util.stream.Stream;
  *
  * <p>A generator must take all its randomness from its argument. A small set of keys finds more bugs than a large set,
  * because commands then interact with earlier commands.
+ *
+ * <p>The check also fails if a command, snapshot or restore throws an unexpected exception, if a Future never
+ * completes, if an outcome depends on where a batch or a chunk ends, if a restore keeps a part of the old state, if a
+ * snapshot contains later commands, or if a database does not match its stored index after a crash. For a service, it
+ * ignores the queries, and compares digests and snapshots.
  */
 public final class StateMachineCheck {
 
@@ -106,6 +111,9 @@ public final class StateMachineCheck {
    * <p>If a service gets a new version, all commands are also sent while the last old server is down. The check then
    * fails with a list of the handlers that were rejected because they lack a check of {@code step.version()}, unless
    * {@link TestOptions#isReportLikelyMistakes()} is false.
+   *
+   * <p>Both versions of a custom state machine must reject the same commands, and end in the same state. The digests
+   * and snapshots of servers with a different {@code machineVersion()} are not compared.
    */
   public StateMachineCheck upgradeTo(Function<TestServer, StateMachine> next) {
     return upgradeToMachines(next.andThen(StateMachines::of));

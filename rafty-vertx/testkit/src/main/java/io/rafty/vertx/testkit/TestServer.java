@@ -21,12 +21,21 @@ public final class TestServer {
     return id;
   }
 
-  /** A real folder that only this server uses. It starts empty, survives crashes, and is deleted after the test. */
+  /**
+   * A real folder that only this server uses. It starts empty, survives crashes, and is deleted after the test.
+   *
+   * <p>At a crash, the kit closes a {@code DiskStateMachine} or an {@code AutoCloseable}, and then resets the folder to
+   * its contents before the close.
+   */
   public Path folder() {
     return folder;
   }
 
-  /** A real Vert.x, for {@code executeBlocking}. The state machine is called on one of its event loops. */
+  /**
+   * A real Vert.x, for {@code executeBlocking}. The state machine is called on one of its event loops.
+   *
+   * <p>Its Futures may complete on any thread. Simulated time stands still until they do.
+   */
   public Vertx vertx() {
     return vertx;
   }
