@@ -23,6 +23,11 @@ import java.util.function.Function;
  * <p>The server opens no port, and does not change the backup. It never calls a consumer of events, and runs no timer
  * before {@link #advance}. Its files are in a temporary folder, which {@link #close} deletes. Calls block, so make them
  * on the test's thread, and not on a Vert.x context.
+ *
+ * <p>The test needs no more heap than a server. Run it with the servers' garbage collector, because objects are larger
+ * with ZGC, as they are in a heap of 32 GiB or more. The groups of a server share its quota, so add up their sizes. A
+ * backup does not contain the name of its service, so that of another service is noticed only by its types. The events
+ * of a migration with locks stay unhandled until it ends, so they must fit into the quota.
  */
 public final class Rehearsal implements AutoCloseable {
 
