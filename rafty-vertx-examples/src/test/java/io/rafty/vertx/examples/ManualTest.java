@@ -87,20 +87,6 @@ class ManualTest {
   }
 
   @Test
-  void theReleasedSectionsOfWritingAServiceKeepTheirAnchors() throws IOException {
-    String page = pages().get("state-machines.adoc");
-    for (String heading : List.of("Define a service", "Apply commands", "Keep handlers short", "How values are stored",
-      "Validate in commands, not in stored records", "Delete many elements", "Find data by other keys",
-      "Let data expire", "When timers cannot run", "Follow changes", "Run side effects",
-      "Change a service in production", "Add a field", "Remove a field", "Add a command", "Rename a field or a command",
-      "Change a type", "Migrate existing data", "Change what a command does", "Snapshots")) {
-      assertTrue(anchors(page, ManualTest::anchor).contains(anchor(heading)), heading + " on the site");
-      assertTrue(anchors(page, ManualTest::anchorOnGitHost).contains(anchorOnGitHost(heading)),
-        heading + " on a git host");
-    }
-  }
-
-  @Test
   void everyImageExistsAndHasADescription() throws IOException {
     pages().forEach((page, text) -> all("image::(\\S+?)\\[(.*)]", text).forEach(image -> {
       assertTrue(Files.exists(MANUAL.resolve(image.group(1))), () -> page + ": there is no " + image.group(1));

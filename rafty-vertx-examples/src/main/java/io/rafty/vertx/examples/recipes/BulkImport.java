@@ -18,7 +18,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Imports a file of any size into a service, and resumes after any failure without losing or repeating a line. */
+/**
+ * Imports a file of any size into a service, and resumes after any failure without losing or repeating a line.
+ *
+ * <p>Each batch stores its records and the number of imported lines in one transaction, so it is safe to repeat. If the
+ * import fails, call it again with the same name, on any server. You may correct the first line that is not stored, and
+ * later lines, but must not add or remove earlier lines. Give each file its own name. Import a hundredth first, to
+ * check that the data fits into the quota.
+ *
+ * <p>A batch and its writes must each fit into {@code maxCommandBytes}, and its handler delays other requests. With
+ * large records or many indexes, lower the size of a batch, for example to 200.
+ *
+ * <p>To import from another process, use the {@code ServiceClient} of a {@code RaftClient}, which has the same methods.
+ * If the lines have the stored names of the fields, as those of a dump have, you can join them into the JSON of a
+ * command, and decode that with {@code USERS.commands()}.
+ */
 final class BulkImport {
 
   // tag::import[]

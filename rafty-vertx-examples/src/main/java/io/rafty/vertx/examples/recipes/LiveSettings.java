@@ -7,7 +7,13 @@ import io.vertx.core.Future;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Settings that any server can change, and that every server reads from its own memory. */
+/**
+ * Settings that any server can change, and that every server reads from its own memory.
+ *
+ * <p>Any thread can read the settings once {@code follow} has succeeded. A change arrives shortly after it is
+ * committed, and a server that is cut off keeps its last values. Keys change one at a time, so store values that must
+ * change together under one key.
+ */
 final class LiveSettings {
 
   // tag::settings[]

@@ -7,7 +7,11 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** The servers of an application that are running. */
+/**
+ * The servers of an application that are running.
+ *
+ * <p>A server that dies stays in the list until its lease expires.
+ */
 final class MemberList {
 
   // tag::members[]

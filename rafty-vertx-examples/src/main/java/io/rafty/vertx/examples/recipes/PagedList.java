@@ -10,7 +10,13 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 
-/** A list that is read one page at a time, in the order of a map or of an index. */
+/**
+ * A list that is read one page at a time, in the order of a map or of an index.
+ *
+ * <p>The caller passes the {@code next} of one page as the {@code before} of its next query. Unlike an offset, that key
+ * finds its place without reading the earlier pages, and no article is skipped or repeated when others are added or
+ * deleted meanwhile.
+ */
 final class PagedList {
 
   record Publish(String author, String title) implements Command<Long> { }

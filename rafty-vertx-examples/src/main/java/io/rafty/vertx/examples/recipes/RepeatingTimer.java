@@ -8,7 +8,13 @@ import io.rafty.vertx.service.Service;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 
-/** A timer of a service that fires once an hour, however many servers start it, and however often. */
+/**
+ * A timer of a service that fires once an hour, however many servers start it, and however often.
+ *
+ * <p>The first {@code Start} runs the first round immediately. A later {@code Start} replaces the timer with a timer
+ * for the same time, so a restart neither repeats nor postpones a round. For work that blocks or has side effects, use
+ * a periodic job instead.
+ */
 final class RepeatingTimer {
 
   record Rounds() implements Query<Long> { }

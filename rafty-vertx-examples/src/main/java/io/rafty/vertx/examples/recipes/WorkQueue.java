@@ -7,7 +7,13 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 
-/** A queue whose tasks return if their worker does not finish them. */
+/**
+ * A queue whose tasks return if their worker does not finish them.
+ *
+ * <p>A worker on any server sends {@code Take}, does the work, and sends {@code Done}. A task that is not done within 5
+ * minutes returns to the queue, so the work must be safe to repeat. {@code Take} is a write, so pause after an empty
+ * result. If tasks are short and may run one at a time, a consumer is simpler.
+ */
 final class WorkQueue {
 
   // tag::queue[]
