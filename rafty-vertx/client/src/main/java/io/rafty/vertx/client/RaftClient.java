@@ -37,6 +37,27 @@ import java.util.function.Supplier;
  * as long as the application runs. Its methods may be called from any thread. Futures complete on the caller's context
  * if there is one, otherwise on the client's. Requests are never queued: beyond {@link
  * RaftClientOptions#getMaxConcurrentRequests()} they are rejected at once, as {@link Reason#OVERLOADED}.
+ *
+ * <p><b>Retries.</b> After a failed connection, an {@code attemptTimeout} or a temporary failure, the client avoids
+ * that server for a backoff period. If a response with status 503 names the leader, the client sends this request and
+ * later requests there, but it follows only members and the servers in its options. If the response has a {@code
+ * Retry-After} header, the client uses the other servers for that period. A request above 64 KiB, or a long response,
+ * may take longer than {@code attemptTimeout} as long as the server keeps responding. Stale and local reads never go to
+ * a witness. A request fails immediately if it is too large, malformed or unauthorized, if it reuses another command's
+ * key, or if the state has reached its quota.
+ *
+ * <p><b>Streams.</b> A stream is one long {@code POST} to {@code /command} or {@code /query}, whose responses may
+ * arrive in any order. It is replaced every 5 s, so that the server checks the credentials again. The client sends one
+ * HTTP request per call instead in these cases:
+ *
+ * <ul>
+ * <li>A proxy buffers or delays the stream, or a handler rejects it. The first requests then wait for up to 500 ms, and
+ * the client keeps trying to open a stream in the background.
+ * <li>The request is larger than 64 KiB, the stream has 2 MiB of pending requests, or the connection has 2,048 pending
+ * queries.
+ * <li>Within the last second, a stream broke or delivered a response of more than 64 KiB.
+ * <li>{@code connectionsPerServer} is 1, or the option {@code http} enables pipelining.
+ * </ul>
  */
 public final class RaftClient {
 
@@ -98,6 +119,14 @@ public final class RaftClient {
    * Applies a command once, and never after a command that this client or one of its copies gets later for the same
    * state machine. It may fail while a later one succeeds. Commands with a key, urgent commands and reads have no such
    * order.
+   *
+   * <p>Later commands wait for the retry of an earlier one, unless that one was rejected with a cause other than {@code
+   * load}, such as {@code upgrade}. Such a command is retried only until a later command has gone ahead, and then fails
+   * with its cause. Give independent commands a key if each must be retried until its timeout.
+   *
+   * <p>If the cluster forgets this client's session between two attempts, the outcome is unknown. With the default
+   * {@code requestTimeout}, that can happen when more than 10,000 commands per second have an idempotency key, so
+   * shorten {@code requestTimeout} at such rates.
    *
    * @return the answer of the state machine, or one of the three failures above when the request timeout is over at
    *     the latest

@@ -229,7 +229,13 @@ public final class RaftClientOptions {
     return this;
   }
 
-  /** The maximum number of requests in progress. Further requests are rejected immediately. */
+  /**
+   * The maximum number of requests in progress. Further requests are rejected immediately.
+   *
+   * <p>A stream lets all of them reach the server at once. If the state machine needs longer than {@code
+   * attemptTimeout} for that many commands, lower this limit or raise {@code attemptTimeout}, or the client retries
+   * needlessly.
+   */
   public int getMaxConcurrentRequests() {
     return maxConcurrentRequests;
   }

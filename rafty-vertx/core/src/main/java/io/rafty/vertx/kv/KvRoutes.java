@@ -26,6 +26,10 @@ import java.util.function.LongFunction;
  * The routes {@code GET}, {@code HEAD}, {@code PUT} and {@code DELETE /kv/{key}} of a {@link KeyValueStateMachine}, on
  * any server of the cluster. The {@code ETag} is the version of the key; {@code If-Match} and {@code If-None-Match}
  * make a request conditional. Reads are linearizable, so they are never stale.
+ *
+ * <p>A read whose {@code If-None-Match} matches gets status 304. Conditions other than one version in {@code If-Match},
+ * or {@code *} in {@code If-None-Match}, cannot be combined with an {@code Idempotency-Key}. The key must be the last
+ * segment of the path. The responses with status 404 and 412 have no body.
  */
 public final class KvRoutes {
 

@@ -20,6 +20,8 @@ public interface PeriodicJob {
    * {@link SharedDataOptions#getLeaseMillis()} to end, during which its lease is renewed. After that, its thread is
    * interrupted, and the lease is left to expire. The lock is never released during a run.
    *
+   * <p>If the node fails, or the application calls its {@code stop()}, the run is interrupted immediately.
+   *
    * @return succeeds when the run has ended and its lock is released, or when that time is over
    */
   Future<Void> close();

@@ -16,6 +16,14 @@ import java.util.function.Function;
  * if its bytes begin with those of the prefix. A time to live is in milliseconds: the entry exists for at least that
  * long, by the clocks of the leaders, and expires soon after. {@code keys}, {@code values} and {@code entries} copy the
  * whole map as it was at one moment, in the order of the keys' bytes.
+ *
+ * <p>A server makes one large copy at a time, but the heap must have room for the results that the caller keeps, and
+ * for one value for each concurrent read.
+ *
+ * <p>A call that the cluster rejects as overloaded is retried for up to 10 s, unless it reads a whole map. A write
+ * whose outcome is unknown is never retried. If the cluster accepts only the second of two writes to one key, the first
+ * fails with {@code OVERLOADED}. The exception is a {@code put} that a second {@code put} has replaced, if neither has
+ * a condition or a lease: it succeeds, and watches do not see its value.
  */
 public interface RaftMap<K, V> extends AsyncMap<K, V> {
 

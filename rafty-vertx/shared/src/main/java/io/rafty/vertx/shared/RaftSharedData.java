@@ -125,6 +125,9 @@ public final class RaftSharedData {
    * <p>Prefer {@link #withLock}. A caller that stops waiting for the result, by a timeout of the Future or an
    * interrupt, still gets the lock, and the lock then stays held, because nobody releases it.
    *
+   * <p>That holds until its verticle is undeployed or its node stops, and also for the permits of a semaphore. A server
+   * that waits for a lock loses its place in the queue if it cannot renew its lease in time.
+   *
    * @param timeoutMillis how long to wait for other holders. Then the cluster has up to two more seconds to grant the
    *     lock or name its holder, so 0 takes a lock only if it is free
    * @return the lock. Fails with {@link SharedDataException}: {@code TIMEOUT}, {@code NO_MAJORITY}, {@code FULL} or
@@ -190,6 +193,10 @@ public final class RaftSharedData {
    * {@code job-overdue}.
    * </ul>
    *
+   * <p>If an outage delays a run after its claim, the next run can follow sooner than a period. Cluster time pauses
+   * without a leader, and each leader change can lose up to 1 minute of it. A shorter period counts from the last run.
+   * While two periods are deployed together, claims are at least the shorter period apart.
+   *
    * @param name   identifies the job in the cluster; a lock or map with the same name is not affected
    * @param period at least 1 ms. A shorter period applies at once, and a longer period from the next run on
    * @throws IllegalArgumentException if the name is empty or too long, or the period is out of range
@@ -204,8 +211,10 @@ public final class RaftSharedData {
    * becomes false, the thread is interrupted, the run counts as failed, and its lease is left to expire. The job then
    * goes on. A run that ignores all this can overlap the next run, so let its resources check {@link JobRun#token()}.
    *
-   * <p>A thread that does not return is abandoned, and the node reports the condition {@code job-blocked}. A server
-   * with 4 abandoned threads of a job leaves that job to the other servers.
+   * <p>An interrupt does not end every blocking call, for example a read from a {@code java.net.Socket}. A thread that
+   * still blocks a lease period later is abandoned, and the node reports the condition {@code job-blocked}. A server
+   * leaves a job to the other servers while it has 4 abandoned threads of that job, or while it has one and its process
+   * has 64 from all jobs.
    *
    * @param timeLimit at least 1 ms
    */
@@ -223,6 +232,11 @@ public final class RaftSharedData {
    * <li>After an outage or a long run, only the latest missed instant is made up. Nothing is made up for a new job, or
    * if the schedule has changed so that it no longer includes the instant that the cluster was expecting.
    * </ul>
+   *
+   * <p>The server whose clock is ahead usually runs the job. A clock that is very wrong, for example by a year, causes
+   * extra runs for its own instants, and the job goes on normally once that server has gone. If such an instant is
+   * still among the last 64 when it really arrives, it is skipped. While two schedules are deployed together, the job
+   * runs at the instants of both.
    *
    * @throws IllegalArgumentException if the name is empty or too long, or the schedule has no fixed instants
    * @throws SharedDataException      with {@code CLOSED} if this object is closed
@@ -273,6 +287,8 @@ public final class RaftSharedData {
   /**
    * A semaphore.
    *
+   * <p>While a semaphore is in use, a request with a different number of permits fails with {@code PERMITS_DIFFER}.
+   *
    * @param permits 1 to 10,000
    */
   public RaftSemaphore semaphore(String name, int permits) {
@@ -287,6 +303,9 @@ public final class RaftSharedData {
   /**
    * A counter, 0 at first. Each command is applied once if it succeeds, and once or not at all if its outcome is
    * unknown; {@code get} is linearizable. It overflows as a {@code long} does.
+   *
+   * <p>Under overload, its calls are retried as those of a {@link RaftMap} are. An addition may be retried after later
+   * additions, because the sum is the same.
    */
   public Future<Counter> getCounter(String name) {
     return access.enter(() -> Future.succeededFuture(new RaftCounter(access, StateAccess.name("counter/", name))));

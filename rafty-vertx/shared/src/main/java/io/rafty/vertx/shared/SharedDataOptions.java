@@ -195,6 +195,9 @@ public final class SharedDataOptions {
    * The maximum fraction of this server's heap that all items may use. It counts their actual heap usage, and applies
    * in addition to {@code maxBytes}, with the same exceptions. The smallest share among the servers applies to all of
    * them. A server needs as much again while it receives a snapshot in memory.
+   *
+   * <p>A burst of writes can exceed this limit slightly, while {@code maxItems} and {@code maxBytes} are exact for map
+   * entries.
    */
   public double getMaxHeapShare() {
     return maxHeapShare;
