@@ -2,15 +2,19 @@
 # enable the hook.
 # The values that are commented out show their defaults. Once you use one of them, an upgrade that omits it is rejected,
 # except for confirm, enabled, and a memory below the default. Any other omitted value returns to its default.
+# The chart compares an upgrade with the installed objects, and with the annotation rafty-vertx/upgrade-record of the
+# StatefulSet.
 
 # Required. An image like that of the starter project: it reads the RAFTY_* variables, serves the probes, runs as any
 # user, and contains sh, the core utilities, grep, sed, tar and rafty.
 image: ""
 imagePullSecrets: []
 
-# Before you lower this, remove the members with "rafty remove".
+# Before you lower this, remove the members with "rafty remove". Half as many, or fewer, also need confirm.replicas.
 # replicas: 3
 
+# After a change of web or clients, the Service keeps the old port too, until the first upgrade after the roll. The two
+# cannot take each other's numbers in one step.
 ports:
   # The application's own routes and the probes. Open to everyone. With 0, the probes use the port for clients.
   web: 8080
@@ -49,6 +53,7 @@ insecure: false
 # While fewer nodes than this are usable, no two pods share a node. Set it to 1 for a test cluster with one node.
 minNodes: 3
 # The same for zones. With 0, the pods are spread over zones only where possible, and servers are not told their zone.
+# Servers read it from the pod's label topology.kubernetes.io/zone, which older versions of Kubernetes do not set.
 minZones: 0
 
 backup:
@@ -67,6 +72,9 @@ backup:
 # webClosed: false
 
 # A Job that runs "roll" after each installation, upgrade and rollback, which fails if the pods do not become ready.
+# Argo CD starts it only while all pods are ready and the backup's CronJob is healthy, even with the annotation
+# ignore-healthcheck. That CronJob is Degraded from a failed scheduled backup until a backup succeeds. This was read in
+# the source code of Argo CD 3.2 to 3.5, and was not run.
 # hook:
 #   enabled: false
 #   # Required. An image that runs as any user, and contains kubectl, sh, the core utilities, grep and sed.
@@ -86,7 +94,9 @@ clusterDomain: cluster.local
 
 # The options of all servers, as the JSON of RaftOptions, such as {eraseWithin: 1d, snapshots: {logBytes: 128MB}}.
 # They become the variable RAFTY_OPTIONS. Null removes an option.
-# Options that have their own variable, or that cannot hold for all pods, such as witness, are rejected.
+# Options that have their own variable, or that cannot hold for all pods, are rejected: witness, readReplica,
+# security.clientHost and security.requireClientCertificates. The servers check the others when they start, so a
+# misspelled name stops "roll" at the first pod.
 # options: {}
 
 # More variables for the servers, in the format of a container's "env". Backups and the hook do not get them.
@@ -105,7 +115,7 @@ tolerations: []
 # assignedIds: false
 # For all pods and their containers. Each field replaces that field of the chart's settings, which meet the Pod Security
 # Standard "restricted". Null removes a field. Helm 4.2 ignores a null in the values.yaml of a parent chart, so pass it
-# with --values or --set.
+# with --values or --set. An upgrade that changes the user without fsGroup is rejected.
 # podSecurityContext: {}
 # securityContext: {}
 # An existing service account for the servers and the backups. The library itself needs no token.

@@ -298,7 +298,7 @@ class ChartScriptsTest {
 
   /** Runs the block of commands in the manual that contains a text. The chart's scripts only print their arguments. */
   private Shell.End followTheManual(String text) throws IOException {
-    String block = Stream.of(Files.readString(Path.of("../src-docs/deployment.adoc")).split("\n----\n"))
+    String block = Stream.of(Files.readString(Path.of("../src-docs/kubernetes.adoc")).split("\n----\n"))
       .filter(part -> part.contains(text)).findFirst().orElseThrow();
     for (String program : List.of("restore", "roll", "helm")) {
       Shell.standIn(bin, program, "echo " + program + " \"$@\"");

@@ -262,7 +262,7 @@ class DeploymentFilesTest {
     JsonObject pod = at(kubernetes().get("StatefulSet rafty"), "spec.template.spec");
     String name = at(named(pod.getJsonArray("volumes"), "secrets"), "secret").getString("secretName");
     String mounted = named(at(pod, "containers").getJsonArray("volumeMounts"), "secrets").getString("mountPath");
-    assertTrue(Files.readString(Path.of("../src-docs/deployment.adoc"))
+    assertTrue(Files.readString(Path.of("../src-docs/kubernetes.adoc"))
       .contains("kubectl create secret generic " + name + " --from-file=servers="), name);
     for (RaftOptions server : serversKnowEachOther(kubernetes())) {
       assertEquals(mounted + "/servers", server.getSecurity().getSecretPath());
@@ -350,7 +350,7 @@ class DeploymentFilesTest {
     JsonObject container = at(set, "spec.template.spec.containers");
     String folder = named(container.getJsonArray("volumeMounts"), "keys").getString("mountPath");
     JsonObject volume = named(at(set, "spec.template.spec").getJsonArray("volumes"), "keys");
-    String page = Files.readString(Path.of("../src-docs/deployment.adoc"));
+    String page = Files.readString(Path.of("../src-docs/kubernetes.adoc"));
     String secret = volume.getJsonObject("secret").getString("secretName");
     assertTrue(page.contains("kubectl create secret generic " + secret + " "), secret);
     assertTrue(page.contains("sed 's/" + WITH_KEYS + "//'"), "as this test does it");

@@ -376,8 +376,8 @@ class KubernetesTrial {
 
   /** The blocks of commands in a section of the manual, without those that build the image. */
   private List<String> commands(String heading) throws IOException {
-    String page = Files.readString(Path.of("../src-docs/deployment.adoc"));
-    String section = page.split("\n=== " + Pattern.quote(heading) + "\n", 2)[1].split("\n==+ ", 2)[0];
+    String page = Files.readString(Path.of("../src-docs/kubernetes.adoc"));
+    String section = page.split("\n== " + Pattern.quote(heading) + "\n", 2)[1].split("\n==+ ", 2)[0];
     List<String> blocks = BLOCK.matcher(section).results().map(block -> block.group(1).replace("warehouse", name))
       .toList();
     assertFalse(blocks.isEmpty(), heading);

@@ -107,6 +107,9 @@ public final class RaftEnvironment {
   /**
    * Reads variables, usually those of {@link System#getenv()}. Variables of other programs are ignored.
    *
+   * <p>A slightly misspelled name, such as {@code RAFTY_PEER}, is an error unless the right name is also set. A
+   * misspelling of {@code RAFTY_OPTIONS} is an error only if its value is a JSON object.
+   *
    * @throws IllegalArgumentException if a name is misspelled, or a value contains unexpanded shell syntax
    */
   public static RaftEnvironment of(Map<String, String> variables) {
