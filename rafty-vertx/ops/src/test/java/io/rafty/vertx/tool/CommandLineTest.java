@@ -62,12 +62,13 @@ class CommandLineTest {
   }
 
   @Test
-  void theManualHasEveryCommandVariableAndExitCode() throws IOException {
-    String page = Files.readString(PROJECT.resolve("src-docs/command-line.adoc"));
-    List<String> names = Pattern.compile("(?<=-f -a )\\w+|RAFTY_\\w+").matcher(Program.run("completion", "fish").out())
+  void theManualHasEveryExitCodeAndNamesOnlyRealVariables() throws IOException {
+    String page = Files.readString(PROJECT.resolve("src-docs/operations.adoc"));
+    List<String> names = Pattern.compile("RAFTY_\\w+").matcher(Program.run("completion", "fish").out())
       .results().map(found -> found.group()).toList();
-    assertTrue(names.containsAll(List.of("status", "RAFTY_SERVERS")), names::toString);
-    names.forEach(name -> assertTrue(page.contains("`" + name), name));
+    assertTrue(names.contains("RAFTY_SERVERS"), names::toString);
+    Pattern.compile("RAFTY_(?!JAVA_OPTIONS)\\w+").matcher(page).results()
+      .forEach(found -> assertTrue(names.contains(found.group()), found.group()));
     for (ExitCode code : ExitCode.values()) {
       assertTrue(page.contains("| " + code.number() + " | " + code.meaning()), code::name);
     }

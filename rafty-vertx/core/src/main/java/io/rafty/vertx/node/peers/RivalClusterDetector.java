@@ -28,6 +28,14 @@ import java.util.stream.Stream;
  * {@link ClusterCheck} sees only the clusters that respond at startup. The only voter of a restored cluster may have to
  * stop serving (see {@link RestoreConflictCheck}); any other server only reports its rivals. Members are contacted
  * anyway, so this class probes only the peers that are not members.
+ *
+ * <p>A server detects another cluster at startup, when that cluster contacts it, or within 20 x {@code
+ * maxElectionTimeout}. A server that was restored, was recovered or has bootstrapped alone retires if its old cluster
+ * has a leader, unless it has bootstrapped alone and that cluster has removed it. If it has acknowledged no command and
+ * is still a member there, it quarantines its data and rejoins. Otherwise it keeps its data, still serves {@code
+ * readLocal}, and has {@code "retired": true} in its status. Of several servers that were restored or recovered from
+ * one cluster, the first to lead continues; they detect each other only through their {@code peers}. Any other two
+ * clusters both continue.
  */
 final class RivalClusterDetector {
 

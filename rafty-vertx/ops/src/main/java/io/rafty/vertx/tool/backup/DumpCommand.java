@@ -36,7 +36,11 @@ import picocli.CommandLine.Parameters;
 @Command(name = "dump", description = {"Prints the state of a service as JSON lines, from a cluster or a backup.",
   "Each entry of a collection is one line, with its path and its value. Hidden fields are included. From a cluster,"
     + " the command makes the leader take a snapshot, and downloads it to TMPDIR, which requires an operator's"
-    + " credentials. For several lookups, run 'rafty backup' once, and use --backup."})
+    + " credentials. For several lookups, run 'rafty backup' once, and use --backup.",
+  "A path consists of fields, keys, list indexes and set elements. In a key that is JSON, spaces, the order of the"
+    + " fields and the notation of numbers do not matter, an empty Optional may be left out, and a slash needs no"
+    + " escape. An old backup of Service.of has no stored types: write its numbers in quotes if a dump does, and select"
+    + " the elements of its sets by their position. A collection without a schema is shown as one raw array."})
 public final class DumpCommand implements Callable<Integer> {
 
   private static final String AS_STORED = "in the stored form: an array of an id and the elements, or of an id and"

@@ -29,6 +29,8 @@ import picocli.CommandLine.Parameters;
   "Creates the data folder for the first server of a new cluster from a backup.",
   "The new cluster has an id of its own, so servers of the old one can never mix with it. Start the server, and let"
     + " others with empty folders join it.",
+  "The folder may contain only entries such as lost+found, and subfolders whose names start with aside-. For root, the"
+    + " new files get the owner of the folder or of its nearest existing parent.",
   NumberFloorOptions.HELP})
 public final class RestoreCommand implements Callable<Integer> {
 

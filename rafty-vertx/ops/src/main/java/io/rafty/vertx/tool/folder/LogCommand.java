@@ -21,7 +21,10 @@ import picocli.CommandLine.Parameters;
 
 /** The command {@code rafty log}. */
 @Command(name = "log", description = {"Prints entries of the log in a data folder, by default the last 50.",
-  "It changes nothing. The last entries may not be committed, and commands may contain personal data."})
+  "It changes nothing. The last entries may not be committed, and commands may contain personal data.",
+  "A command appears as command if it is JSON, as commandText if it is other text, and otherwise as commandBase64. For"
+    + " Service.create, the log has the command's writes and its result or refusal. While the server runs, the newest"
+    + " entries of a group may be missing. If the log is damaged, the entries before the damage are printed."})
 public final class LogCommand implements Callable<Integer> {
 
   private static final long DEFAULT_ENTRIES = 50;

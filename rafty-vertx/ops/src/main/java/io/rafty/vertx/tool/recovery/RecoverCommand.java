@@ -42,7 +42,8 @@ import picocli.CommandLine.Parameters;
   "Acknowledged commands are lost if only lost servers had them. Stop all survivors first. Then run this on each one:",
   "  rafty recover FOLDER --dry-run",
   "It prints the name of the survivor, with the end of its log. It also asks the other members whether they are up: a"
-    + " recovery is rejected if they can continue, with or without this server.",
+    + " recovery is rejected if they can continue, with or without this server. That takes up to 10 s, and uses the"
+    + " port for servers, which is the only one that the folder records.",
   "Then run the command on the survivor with the best log, and name all survivors. It becomes the only member of a new"
     + " cluster. The command is rejected on every other survivor: once the new cluster has a leader, move their folders"
     + " aside, and start them to let them join."
