@@ -385,6 +385,12 @@ public final class SecurityOptions {
    * The maximum number of connections to one port, including those in the TLS handshake. The limit is lower if the
    * process may not open enough files, or if the default does not fit the heap. Beyond that limit, only other servers,
    * operators and probes can connect.
+   *
+   * <p>A connection counts as 5 KiB of heap, or 16 KiB with TLS, plus twice the size of the largest headers that it has
+   * carried. A full port accepts 64 more connections for other servers, {@code /health}, {@code /metrics} and the
+   * operator routes; on them, {@code /status} and {@code /backup} are available only to the tool {@code rafty}. Some
+   * file descriptors are reserved for the log. If even those run out, the log waits up to 5 minutes for a free
+   * descriptor.
    */
   public int getMaxConnections() {
     return maxConnections;
@@ -400,6 +406,10 @@ public final class SecurityOptions {
    * Milliseconds after which a connection is closed if no complete request has arrived, even if bytes still trickle in;
    * 0 for never. It may take up to 1.5 times as long. A connection is not idle while a request is being processed, or
    * while servers use it.
+   *
+   * <p>If a client does not read its response, or another server stops responding, its connection is closed after this
+   * time or 2 x ({@code requestTimeout} + {@code maxElectionTimeout}), whichever is longer. Any connection that has no
+   * traffic for 10 times that period is closed.
    */
   public long getIdleTimeout() {
     return idleTimeout;

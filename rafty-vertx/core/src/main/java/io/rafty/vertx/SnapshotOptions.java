@@ -65,6 +65,10 @@ public final class SnapshotOptions {
    * is on disk and the last snapshot was larger than this and at least 1 MiB, the size of that snapshot is used
    * instead. The log keeps about twice as much, or more for a follower that lags, so that it does not need a snapshot.
    * After a snapshot of at least 8 MiB, the voters take turns, and each may be up to a quarter early.
+   *
+   * <p>A leader gives up on the entries that a live follower needs only when the log reaches back further than its last
+   * 16 snapshots, and is also more than 16 times as large as the last snapshot that it has sent. On a disk with little
+   * free space, the log reaches back only 4 snapshots.
    */
   public long getLogBytes() {
     return logBytes;
@@ -90,7 +94,13 @@ public final class SnapshotOptions {
     return this;
   }
 
-  /** The maximum number of snapshot bytes in one message. */
+  /**
+   * The maximum number of snapshot bytes in one message.
+   *
+   * <p>A follower accepts chunks up to its own value or 1/8 of its heap, whichever is larger. A transfer resumes after
+   * a brief disconnection. It starts over after a leader change, or after 10 x {@code maxElectionTimeout} without
+   * progress. One snapshot is enough if the follower can take in entries faster than new commands arrive.
+   */
   public int getChunkBytes() {
     return chunkBytes;
   }

@@ -394,7 +394,15 @@ public final class RaftClusterOptions {
     return this;
   }
 
-  /** The leases of locks, and the limits of maps. */
+  /**
+   * The leases of locks, and the limits of maps.
+   *
+   * <p>Each node also limits its calls on maps and counters that are in progress. Further calls wait in a queue. If
+   * that is full, or no call succeeds for 10 s, they fail with {@code OVERLOADED}, or with {@code NO_MAJORITY} during
+   * an outage, and change nothing. While too many responses wait for busy callers, calls on large values fail with
+   * {@code OVERLOADED}. So do {@code keys}, {@code values} and {@code entries} on a large map if the caller's context
+   * is blocked for 10 s.
+   */
   public SharedDataOptions getSharedData() {
     return sharedData;
   }

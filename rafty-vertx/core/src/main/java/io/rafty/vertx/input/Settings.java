@@ -19,6 +19,10 @@ import java.util.stream.Stream;
  * Reads environment variables or system properties, as scripts, env files and Kubernetes supply them. An empty value
  * counts as not set, because that is what a script passes on for an undefined variable. Invalid input causes an
  * {@link IllegalArgumentException} that names the setting. Immutable.
+ *
+ * <p>Spaces and quotes around a value are removed. A list is written as {@code a,b} or as {@code ["a","b"]}. A comment,
+ * an unexpanded {@code $NAME} and a slightly misspelled name are rejected. A value in single quotes may contain {@code
+ * #} and {@code $}, and the path of an existing file or folder is always accepted.
  */
 public final class Settings {
 

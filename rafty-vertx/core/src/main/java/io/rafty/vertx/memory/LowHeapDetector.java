@@ -7,6 +7,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * generation, unless it forces a full collection, whose pause could cost a leader its leadership. But a collector
  * removes that garbage soon when the heap is so full, so this class waits until the collector has had its chance. May
  * be called from any thread.
+ *
+ * <p>The threshold is 85% of the heap. On heaps above 1 GiB, it rises to at most 95% while the state is close to its
+ * default quota. An idle server can report {@code heap-low} until its next collection, and only a confirmed low heap
+ * limits events to their share.
  */
 final class LowHeapDetector {
 

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a transaction whose handler has returned fits into the backlog of events and into the quota.
  * {@link WorkKind} says how far each kind of work may exceed those limits.
+ *
+ * <p>Timers that wait for the backlog or the quota keep their order. A later transaction may pass them unless it uses a
+ * top-level collection that they write, or writes one that they use. Migrations always pass. So do commands that a
+ * consumer needs, and commands that make the state smaller while the reserve is used up.
  */
 final class TransactionAdmission {
 

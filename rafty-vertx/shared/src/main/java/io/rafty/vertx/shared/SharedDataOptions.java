@@ -166,6 +166,12 @@ public final class SharedDataOptions {
   /**
    * The maximum total number of map entries, counters, leases and places in queues. Like the other limits, it applies
    * to what this server writes. Locks and services may exceed it by 1/8 (at least 128), and counters by half as much.
+   *
+   * <p>Each command carries the limits of the server that sent it, so a rolling restart can change them. They protect
+   * against mistakes, but not against a client that builds its own commands. A write that needs no additional space
+   * never fails with {@code FULL}. During a burst, lock requests wait on their own server, and fail with {@code FULL}
+   * if they time out there. If 16,384 calls are waiting to read a whole map, further calls of that kind fail with
+   * {@code OVERLOADED}.
    */
   public int getMaxItems() {
     return maxItems;
