@@ -10,7 +10,7 @@ import io.vertx.core.Vertx;
 import java.util.Map;
 import java.util.Optional;
 
-/** The first example service on the manual's page "Writing a service". */
+/** The first example service on the manual's page "Services". */
 final class ShopService {
 
   // tag::service[]
