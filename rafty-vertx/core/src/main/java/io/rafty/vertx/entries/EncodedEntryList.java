@@ -13,6 +13,11 @@ import java.util.RandomAccess;
  * An immutable list of entries that consists of {@link EncodedEntryRange}s. The protocol, the codec, the file log and
  * the applier work directly on these ranges, which are also called runs. For any other log or peer, this is an ordinary
  * list whose entries are created on demand.
+ *
+ * <p>A leader encodes the commands of one turn directly in the wire format, into arrays of up to 256 KiB. The protocol
+ * makes each decision once for such a run, and messages and log writes copy from its array. A follower keeps the
+ * received bytes as its run. This code path avoids streams, iterators and capturing lambdas, because they allocate
+ * memory, and are slow until the JVM has fully compiled them.
  */
 public final class EncodedEntryList extends AbstractList<LogEntry> implements RandomAccess {
 

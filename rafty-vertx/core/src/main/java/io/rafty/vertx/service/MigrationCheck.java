@@ -7,7 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Compares the migrations, backfills and required version of this server's code with the cluster's records. */
+/**
+ * Compares the migrations, backfills and required version of this server's code with the cluster's records.
+ *
+ * <p>The required version is judged when the server has caught up, and again at the first write of an unused service.
+ * While the applied data is too old for the code, the state may lack removed values, so the server takes no snapshot,
+ * not even on request. The required version is not recorded, and is not part of the schema's id.
+ */
 final class MigrationCheck {
 
   private final Service<?, ?> service;

@@ -12,6 +12,10 @@ import io.vertx.core.json.JsonObject;
  * <p>They are stored as JSON in a plain envelope, for a state machine name that no application can use. No client can
  * therefore send them, and release f0f00534 stops at them instead of repeating numbers.
  *
+ * <p>The log index never jumps, because envelopes store it in 48 bits. Instead, the key-value store adds an offset to
+ * the index, and a service adds one to the event numbers that readers see. The attributes of each snapshot list all
+ * floors, so a state machine that is added later gets the same numbers on every server.
+ *
  * @param floor the floor for all numbers but ids
  * @param idFloor the floor for ids
  */

@@ -25,6 +25,9 @@ import java.util.Optional;
  * vote, a write that completes before it is synced, or a second process that uses the log. Any failure that is not
  * described here can stop the node, and a Future that does not complete is reported as the condition {@code
  * call-overdue}. A log that wraps another one must forward every method.
+ *
+ * <p>Before a node acknowledges a write to your own log, it reads back the first command after each start, each command
+ * that is the first to reach another power of two in size, and both ends of a replaced tail.
  */
 public interface Log {
 

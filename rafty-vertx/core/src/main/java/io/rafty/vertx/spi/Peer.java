@@ -20,6 +20,8 @@ import io.vertx.core.Handler;
  *
  * <p>On a slow link, entries and chunks of snapshots should arrive in order, as should an empty message that names the
  * last of these entries as its previous one. Other heartbeats, and votes, should not wait behind them.
+ *
+ * <p>The node replaces a peer that does not respond for 10 x {@code maxElectionTimeout}.
  */
 public interface Peer extends RaftRequests {
 

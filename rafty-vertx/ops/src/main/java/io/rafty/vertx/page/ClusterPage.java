@@ -47,6 +47,10 @@ import java.util.function.Predicate;
  *
  * <p><b>Threading.</b> Configure the page on any thread, before you mount it. Any number of event loops may serve its
  * routes.
+ *
+ * <p>While anyone is watching, the server polls all members once per second, and all viewers share the results. The
+ * page keeps the request rate and latency of the last 3 minutes, and the last 20 events of each server. A card warns if
+ * the disk has less than 64 MiB free, or less than both 5% and 4 GiB.
  */
 public final class ClusterPage {
 

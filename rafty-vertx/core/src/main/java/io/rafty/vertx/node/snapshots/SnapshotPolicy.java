@@ -9,6 +9,11 @@ import java.util.Set;
 /**
  * Decides whether a server begins a snapshot. Other classes only report which reasons and vetoes hold. A snapshot
  * begins for the most urgent reason that passes all vetoes.
+ *
+ * <p>To add a reason, add a constant to {@link Reason}, and report it in {@code SnapshotTaker.reasons}. If it can arise
+ * without new commands, report it in {@code hasReasonWhileIdle} too. It passes only the vetoes that list it. Vetoes
+ * come from {@code Applier.endBatch} if they concern a state machine, and otherwise from {@code
+ * SnapshotCoordinator.withOwnVetoes}.
  */
 public final class SnapshotPolicy {
 

@@ -10,6 +10,9 @@ import java.util.List;
  *
  * <p>Lateness only prolongs waits, on which safety never depends. A leader must not use it for its lease, because the
  * clocks of the voters keep running.
+ *
+ * <p>If the leader fails silently and a quorum needs a late server, the failover can take up to 3 x {@code
+ * maxElectionTimeout} longer.
  */
 public final class Lateness {
 

@@ -6,6 +6,11 @@ package io.rafty.vertx.service.loop;
  * therefore names the deadlock that its allowance prevents.
  *
  * <p>{@code TransactionAdmission} applies this table. It also has the rules that fit no table.
+ *
+ * <p>To add a kind, choose its rule in {@code TransactionAdmission.checkBacklog}, and add a row to {@code
+ * AllowancesTest} and a deadlock to {@code ProgressAtLimitsTest}. For a command or timer, {@code
+ * TransactionAdmission.kindOf} chooses the constant. Work without a caller also needs {@link BackgroundWorkDriver} to
+ * start it.
  */
 public enum WorkKind {
 

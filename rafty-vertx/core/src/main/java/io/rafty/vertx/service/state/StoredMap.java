@@ -12,7 +12,14 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The content of a map, or of a set whose elements are the keys. */
+/**
+ * The content of a map, or of a set whose elements are the keys.
+ *
+ * <p>A schema cannot show that a {@code compareTo} method or a constructor has changed, so a restore fails if two keys
+ * collide. In the log, replacing the value of such a key is written as a removal and an insertion, and the first entry
+ * of the term announces this. An insertion that finds its key is then a collision too. For the same reason, the log has
+ * no write for a range of a map, whose meaning would depend on {@code compareTo}.
+ */
 final class StoredMap extends StoredCollection {
 
   /** The value of each key of a set. */

@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
  * One job's access to the shared state: a lock, which keeps its runs from overlapping, and the entries from which its
  * {@link JobTrigger} learns when it is due. Only the holder of the lock claims a run. Each server watches the entries,
  * so a waiting job sends no commands.
+ *
+ * <p>The claim of a job with a period is the only entry of the map {@code job/NAME}. Its time to live is the period,
+ * and its value has the token and the period. A server with a shorter period reduces that time to live, and takes the
+ * age of the claim from the job's record. If the age or the period is unknown, the server replaces the claim after it
+ * has seen it for one period.
  */
 final class JobClaims {
 

@@ -17,6 +17,11 @@ import java.util.function.Supplier;
 /**
  * The stored form of a {@link JobRecord}. A later release may append fields, which this release ignores, and drops when
  * it writes the record.
+ *
+ * <p>The record is stored under the job's name in the map {@code job/}, and is changed only by compare-and-set. A run
+ * holds the lock {@code job/NAME} under a lease of its own, and begins by writing itself into the record, so it cannot
+ * overtake a pause. The record also counts the pauses that have ended, so a server that has missed a pause does not
+ * make up its instants.
  */
 public final class JobRecordFormat {
 

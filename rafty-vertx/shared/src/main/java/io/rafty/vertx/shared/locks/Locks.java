@@ -22,7 +22,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Locks, semaphores and elections. All are semaphores in the shared state; locks and elections have one permit. */
+/**
+ * Locks, semaphores and elections. All are semaphores in the shared state; locks and elections have one permit.
+ *
+ * <p>A server has one lease for all its locks. A waiting request learns from its server's copy of the state that it has
+ * been granted. While requests are waiting, the server therefore checks once per second, with a linearizable read, that
+ * this copy is current. If these checks keep failing, the requests ask the leader directly. A request whose timeout
+ * expires checks with the leader one last time.
+ */
 public final class Locks {
 
   private static final long CHECK_MILLIS = 1_000;
