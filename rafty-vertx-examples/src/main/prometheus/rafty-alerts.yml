@@ -221,8 +221,9 @@ groups:
           summary: >-
             The last run or the schedule of the periodic job {{ $labels.name }} of {{ $labels.job }} has failed.
           description: >-
-            Find the cause in the condition job-schedule-failing, or else in the log of the server that the job's
-            status names. If the work is safe to repeat and cannot wait for the next run, call runNow.
+            Find the cause in the condition job-schedule-failing, or else in the log of the server that `rafty jobs`
+            names. If the work is safe to repeat and cannot wait for the next run, use `rafty jobs run`. With the
+            cluster manager, call the job's status and runNow instead.
 
       - alert: RaftyJobStuck
         expr: >-
@@ -235,7 +236,8 @@ groups:
             A run of the periodic job {{ $labels.name }} on {{ $labels.instance }} does not end.
           description: >-
             Check whether the run makes progress. If it hangs, take a thread dump, and restart that server once the
-            others are healthy. Give the job a time limit, and its blocking calls a timeout.
+            others are healthy. Give the job a time limit, and its blocking calls a timeout. Until then,
+            `rafty jobs pause` prevents further runs. With the cluster manager, call the job's pause instead.
 
       # Without the label "node", the alert continues when the leader changes.
       - alert: RaftyTimerFailed

@@ -415,8 +415,9 @@ tests:
             exp_annotations:
               summary: "The last run or the schedule of the periodic job report of rafty has failed."
               description: &failing >-
-                Find the cause in the condition job-schedule-failing, or else in the log of the server that the job's
-                status names. If the work is safe to repeat and cannot wait for the next run, call runNow.
+                Find the cause in the condition job-schedule-failing, or else in the log of the server that `rafty jobs`
+                names. If the work is safe to repeat and cannot wait for the next run, use `rafty jobs run`. With the
+                cluster manager, call the job's status and runNow instead.
           - exp_labels: {severity: warning, job: shop, name: report}
             exp_annotations:
               summary: "The last run or the schedule of the periodic job report of shop has failed."
@@ -440,7 +441,8 @@ tests:
               summary: "A run of the periodic job report on a:8081 does not end."
               description: &stuck >-
                 Check whether the run makes progress. If it hangs, take a thread dump, and restart that server once the
-                others are healthy. Give the job a time limit, and its blocking calls a timeout.
+                others are healthy. Give the job a time limit, and its blocking calls a timeout. Until then,
+                `rafty jobs pause` prevents further runs. With the cluster manager, call the job's pause instead.
           - exp_labels: {severity: warning, job: shop, instance: "b:8081", name: report}
             exp_annotations:
               summary: "A run of the periodic job report on b:8081 does not end."

@@ -49,7 +49,8 @@ module io.rafty.vertx {
   exports io.rafty.vertx.memory to io.rafty.vertx.shared, io.rafty.vertx.cluster, io.rafty.vertx.testkit;
   exports io.rafty.vertx.node to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops, io.rafty.vertx.testkit;
-  exports io.rafty.vertx.node.loop to io.rafty.vertx.shared, io.rafty.vertx.cluster, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.node.loop to io.rafty.vertx.shared, io.rafty.vertx.cluster, io.rafty.vertx.ops,
+    io.rafty.vertx.testkit;
   exports io.rafty.vertx.node.repair to io.rafty.vertx.cluster;
   exports io.rafty.vertx.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops, io.rafty.vertx.testkit;

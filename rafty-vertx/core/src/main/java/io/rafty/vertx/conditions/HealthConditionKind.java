@@ -74,6 +74,8 @@ public enum HealthConditionKind {
   TIMERS_POSTPONED(Impact.NONE, Note.HEADLINE, Log.NONE),
   JOB_SCHEDULE_FAILING(Impact.NONE, Note.HEADLINE, Log.ADVICE),
   JOB_OVERDUE(Impact.NONE, Note.HEADLINE, Log.ADVICE),
+  JOB_FAILED(Impact.NONE, Note.NONE, Log.NONE),
+  JOB_PAUSED(Impact.NONE, Note.NONE, Log.NONE),
   REPAIRED(Impact.NONE, Note.NONE, Log.NONE),
   INSECURE(Impact.NONE, Note.NONE, Log.ADVICE),
   // the following kinds are derived from the reports of the members, so only a Diagnosis has them
@@ -156,8 +158,8 @@ public enum HealthConditionKind {
 
   boolean isOfServer() {
     return List.of(PORT_FULL, KEYS_FAILING, CERTIFICATE_EXPIRED, CERTIFICATE_EXPIRING, CONNECTION_FAILING, PEER_FAILING,
-      REGISTRY_FAILING, DELETION_FAILING, JOURNAL_DAMAGED, REPAIRED, JOB_BLOCKED, JOB_OVERDUE, JOB_SCHEDULE_FAILING)
-      .contains(this);
+      REGISTRY_FAILING, DELETION_FAILING, JOURNAL_DAMAGED, REPAIRED, JOB_BLOCKED, JOB_OVERDUE, JOB_SCHEDULE_FAILING,
+      JOB_FAILED, JOB_PAUSED).contains(this);
   }
 
   /** True if the condition is of this kind. */

@@ -114,9 +114,17 @@ public final class HealthConditions {
     return details.containsKey(kind);
   }
 
-  /** True if no condition is active, except the one that only reports the option {@code insecure}. */
+  /**
+   * True if no condition is active, except those that may last for months and do not concern the protocol. They must
+   * not keep the node from its fast path.
+   */
   public boolean isNormal() {
-    return details.size() == (has(HealthConditionKind.INSECURE) ? 1 : 0);
+    return details.size() == count(HealthConditionKind.INSECURE) + count(HealthConditionKind.JOB_FAILED)
+      + count(HealthConditionKind.JOB_PAUSED);
+  }
+
+  private int count(HealthConditionKind kind) {
+    return has(kind) ? 1 : 0;
   }
 
   /** Returns the detail of a condition; empty if the condition is not active. */

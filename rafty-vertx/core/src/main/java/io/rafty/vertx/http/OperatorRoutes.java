@@ -5,6 +5,7 @@ import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.input.WrittenJson;
+import io.rafty.vertx.node.loop.HostedJobs;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Future;
@@ -15,6 +16,8 @@ import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -22,8 +25,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The routes for operators: members, leadership, skipping a failing command, snapshots and backups. */
+/** The routes for operators: members, leadership, skipping a failing command, snapshots, backups and periodic jobs. */
 final class OperatorRoutes {
+
+  /** Not {@code /jobs}, which would hide a route that many applications have on the same router. */
+  static final String JOBS = "/periodic-jobs";
 
   /** The content type that {@code curl -d} declares, whatever it sends. */
   private static final String FORM = "application/x-www-form-urlencoded";
@@ -63,6 +69,11 @@ final class OperatorRoutes {
     operators.apply(router.delete("/members/:id")).handler(context -> answer(context,
       () -> remove(context.pathParam("id"), context.request().getParam("force", ""))));
     operators.apply(router.get("/backup")).handler(context -> BackupRoute.serve(context, node, backups));
+    Routes.reading(router, JOBS).handler(clientSecret).handler(cluster)
+      .handler(context -> answer(context, () -> jobs().list().map(JsonObject::toBuffer)));
+    for (HostedJobs.Action action : HostedJobs.Action.values()) {
+      post(router, JOBS + "/" + action.name().toLowerCase(Locale.ROOT), operators, body -> control(action, body));
+    }
   }
 
   private void post(Router router, String path, UnaryOperator<Route> operators,
@@ -112,6 +123,17 @@ final class OperatorRoutes {
 
   private Future<Buffer> repair(JsonObject order) {
     return node.repair(order.getString("id")).map(begun -> order.toBuffer());
+  }
+
+  private HostedJobs jobs() {
+    return HostedJobs.of(node).orElseThrow(() -> new UnsupportedOperationException("this server is a witness, or has"
+      + " no RaftSharedData for its node: ask a server that runs jobs"));
+  }
+
+  private Future<Buffer> control(HostedJobs.Action action, Buffer body) {
+    JsonObject job = WrittenJson.ofBody(body, "{\"name\":\"report\",\"machine\":\"shared\"}", "name");
+    return jobs().control(action, Optional.ofNullable(job.getString("machine")), job.getString("name"))
+      .map(JsonObject::toBuffer);
   }
 
   private Future<Buffer> snapshot() {

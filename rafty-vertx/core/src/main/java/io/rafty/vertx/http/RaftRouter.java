@@ -69,6 +69,9 @@ import java.util.function.Supplier;
  * members once this is committed
  * <li>POST {@code /repair}: has the server in {@code {"id":"ID"}} set its data aside, see {@link RaftNode#repair}
  * <li>POST {@code /snapshot}: this server takes a {@link RaftNode#snapshot()}; the answer is its last entry and size
+ * <li>GET {@code /periodic-jobs}: the periodic jobs of the cluster as JSON, if the node has a {@code RaftSharedData}
+ * <li>POST {@code /periodic-jobs/pause}, {@code /periodic-jobs/resume}, {@code /periodic-jobs/run}: controls the job in
+ * {@code {"name":"report"}}
  * </ul>
  *
  * <p>Requests of clients and operators may name their cluster in the header {@code X-Raft-Cluster}; a server of
@@ -87,7 +90,7 @@ public final class RaftRouter {
   private static final String JSON = HttpHeaderValues.APPLICATION_JSON.toString();
   private static final String BYTES = HttpHeaderValues.APPLICATION_OCTET_STREAM.toString();
   private static final List<String> CHANGING = List.of("/command", "/query", "/members", "/members/:id", "/leader",
-    "/skip", "/repair", "/snapshot");
+    "/skip", "/repair", "/snapshot", OperatorRoutes.JOBS + "/*");
 
   private final RaftNode node;
   private final RaftOptions options;

@@ -66,8 +66,9 @@ class AccessTableTest {
     routes(Right.SERVER, HttpMethod.POST, "/appendentries", "/requestvote", "/installsnapshot", "/join", "/command",
       "/batch", "/exchange"),
     routes(Right.CLIENT, HttpMethod.POST, "/command", "/query"),
-    routes(Right.CLIENT, HttpMethod.GET, "/status", "/status/cluster", "/members", "/own"),
-    routes(Right.OPERATOR, HttpMethod.POST, "/members", "/leader", "/skip", "/repair", "/snapshot"),
+    routes(Right.CLIENT, HttpMethod.GET, "/status", "/status/cluster", "/members", "/periodic-jobs", "/own"),
+    routes(Right.OPERATOR, HttpMethod.POST, "/members", "/leader", "/skip", "/repair", "/snapshot",
+      "/periodic-jobs/pause", "/periodic-jobs/resume", "/periodic-jobs/run"),
     routes(Right.OPERATOR, HttpMethod.GET, "/backup"),
     routes(Right.OPERATOR, HttpMethod.DELETE, "/members/absent")).flatMap(List::stream).toList();
 

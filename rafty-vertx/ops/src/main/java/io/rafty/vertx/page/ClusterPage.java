@@ -5,6 +5,8 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Statuses;
+import io.rafty.vertx.node.loop.HostedJobs;
+import io.rafty.vertx.safecalls.CoalescedCall;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -12,6 +14,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -33,6 +36,7 @@ import java.util.function.Predicate;
  * <li>GET {@code /}: the page, one file that loads nothing else
  * <li>GET {@code /state}: what it shows, as JSON
  * <li>GET {@code /events}: the same, once a second and whenever something happens, as server-sent events
+ * <li>GET {@code /jobs}: the periodic jobs, as JSON
  * <li>POST {@code /leader}, {@code /members}, {@code /repair}, {@code /snapshot}: its buttons
  * </ul>
  *
@@ -42,8 +46,8 @@ import java.util.function.Predicate;
  * <p>On the node's router, viewers need the credential of a client. A browser asks for a secret as a password. On any
  * other router, put an {@link io.vertx.ext.web.handler.AuthenticationHandler} on the same path, before the page.
  *
- * <p>Ids, addresses, terms, sizes and the names of handlers are shown; the contents of commands and of the state
- * never are.
+ * <p>Ids, addresses, terms, sizes and the names of handlers and jobs are shown; the contents of commands and of the
+ * state never are.
  *
  * <p><b>Threading.</b> Configure the page on any thread, before you mount it. Any number of event loops may serve its
  * routes.
@@ -134,6 +138,9 @@ public final class ClusterPage {
       maxViewers));
     Routes.reading(routes, "/state").handler(this::state);
     routes.get("/events").handler(this::events);
+    CoalescedCall<JsonObject> jobs = new CoalescedCall<>(() -> HostedJobs.of(node).map(HostedJobs::list)
+      .orElseGet(() -> Future.succeededFuture(JsonObject.of("jobs", List.of()))));
+    Routes.reading(routes, "/jobs").handler(context -> jobs(context, jobs.get()));
     new PageActions(node, operators).mount(routes);
   }
 
@@ -153,6 +160,18 @@ public final class ClusterPage {
       if (!context.response().closed()) {
         PageFile.guarded(context);
         context.json(viewer.mergeIn(view.result()));
+      }
+    }));
+  }
+
+  private void jobs(RoutingContext context, Future<JsonObject> listing) {
+    Context connection = vertx.getOrCreateContext();
+    listing.onComplete(jobs -> connection.runOnContext(hop -> {
+      if (jobs.failed()) {
+        Statuses.fail(context, jobs.cause());
+      } else if (!context.response().closed()) {
+        PageFile.guarded(context);
+        context.json(jobs.result());
       }
     }));
   }

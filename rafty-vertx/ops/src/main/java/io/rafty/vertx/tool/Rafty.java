@@ -16,6 +16,7 @@ import io.rafty.vertx.tool.recovery.RecoverCommand;
 import io.rafty.vertx.tool.remote.AddCommand;
 import io.rafty.vertx.tool.remote.ConsumersCommand;
 import io.rafty.vertx.tool.remote.Deadline;
+import io.rafty.vertx.tool.remote.JobsCommand;
 import io.rafty.vertx.tool.remote.LeadCommand;
 import io.rafty.vertx.tool.remote.MembersCommand;
 import io.rafty.vertx.tool.remote.RemoveCommand;
@@ -108,7 +109,7 @@ public final class Rafty {
   private static List<?> commands(ToolContext context, String name) {
     List<?> all = List.of(new StatusCommand(context), new MembersCommand(context), new AddCommand(context),
       new RemoveCommand(context), new LeadCommand(context), new SnapshotCommand(context), new SkipCommand(context),
-      new ConsumersCommand(context), new RepairCommand(context), new BackupCommand(context),
+      new ConsumersCommand(context), new JobsCommand(context), new RepairCommand(context), new BackupCommand(context),
       new RestoreCommand(context), new DumpCommand(context), new VerifyCommand(context), new LogCommand(context),
       new RecoverCommand(context), new MigrateCommand(context), new CompletionCommand());
     List<?> named = all.stream().filter(command -> !(command instanceof CompletionCommand)
@@ -137,7 +138,8 @@ public final class Rafty {
       ExitCode.IO_ERROR);
     codes.addAll(switch (command) {
       case "status" -> List.of(ExitCode.DEGRADED, ExitCode.STOPPED, ExitCode.UNAVAILABLE, ExitCode.DENIED);
-      case "repair" -> List.of(ExitCode.REFUSED, ExitCode.UNKNOWN_OUTCOME, ExitCode.UNAVAILABLE, ExitCode.DENIED);
+      case "repair", "jobs" ->
+        List.of(ExitCode.REFUSED, ExitCode.UNKNOWN_OUTCOME, ExitCode.UNAVAILABLE, ExitCode.DENIED);
       case "dump" -> List.of(ExitCode.DAMAGED, ExitCode.UNAVAILABLE, ExitCode.CANNOT_CREATE, ExitCode.DENIED);
       case "verify" -> List.of(ExitCode.REPAIRABLE, ExitCode.DAMAGED, ExitCode.CANNOT_CREATE, ExitCode.IN_USE);
       default -> List.of(ExitCode.values());

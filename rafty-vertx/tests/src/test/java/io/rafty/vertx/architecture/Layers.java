@@ -131,6 +131,8 @@ final class Layers {
     new Row(".http.KeyReloader .status.Diagnosis", ".node.loop.LocalNode .node.(Env|LogLines)"),
     // the periodic jobs of a node report through that node, and delay its stop
     new Row(".shared.jobs.JobMonitor", ".node.loop.(LocalNode|HostedJobs)"),
+    // these classes show the periodic jobs to operators
+    new Row(".http.OperatorRoutes .page.ClusterPage", ".node.loop.HostedJobs"),
     // these classes read a member's report, or contribute to it
     new Row("..(StateMachineVersionReader|GroupCoordinator|PolledMeters|Overview|LeadCommand)", ".report.*"),
     // these classes log what an application or its operator must correct

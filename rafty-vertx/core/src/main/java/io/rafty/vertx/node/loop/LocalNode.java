@@ -386,6 +386,10 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     return jobs.updateAndGet(known -> known.or(() -> Optional.of(create.apply(env)))).orElseThrow();
   }
 
+  Optional<HostedJobs> hostedJobs() {
+    return options.isWitness() ? Optional.empty() : jobs.get();
+  }
+
   /** Called on the node's thread. */
   public void jobsMeasured(List<JobMeasurement> measurements) {
     instrumentation.tell(to -> to.jobs(measurements));

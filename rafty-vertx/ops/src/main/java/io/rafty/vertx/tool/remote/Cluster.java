@@ -327,6 +327,33 @@ public final class Cluster {
     return reply;
   }
 
+  /**
+   * Sends a request for a route that only some members may have. Goes on to the next member only if the request was
+   * certainly not carried out.
+   *
+   * @return empty if no member that responds has the route
+   */
+  Optional<Reply> sendToAnyWithRoute(Function<Server, Reply> request) {
+    Deadline deadline = new Deadline(timeout);
+    Optional<Reply> reply = Optional.of(request.apply(contact.server)).filter(Cluster::hasRoute);
+    boolean searchesAgain = reply.map(Reply::temporary).orElse(true);
+    while (searchesAgain) {
+      for (Contact other : search(withState(), Contact::running).sorted(Contact.BEST_INFORMED.reversed()).toList()) {
+        Reply next = request.apply(other.server);
+        reply = hasRoute(next) ? Optional.of(next) : reply;
+        if (hasRoute(next) && (!next.temporary() || !deadline.allowsRetry())) {
+          return reply;
+        }
+      }
+      searchesAgain = reply.isPresent() && deadline.allowsRetry();
+    }
+    return reply;
+  }
+
+  private static boolean hasRoute(Reply reply) {
+    return !(reply instanceof Reply.Answer answer && Set.of(404, 405, 501).contains(answer.status()));
+  }
+
   /** Reads the reply to a change; {@code check} is as for {@link #change}. */
   static <T> T outcome(Reply reply, Function<JsonObject, T> reader, String check) {
     if (reply.rejected()) {

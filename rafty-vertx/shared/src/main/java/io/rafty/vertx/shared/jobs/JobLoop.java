@@ -89,6 +89,10 @@ final class JobLoop implements PeriodicJob {
     return claims == null ? Optional.empty() : claims.knownStatus();
   }
 
+  boolean hasSchedule() {
+    return job.schedule() != null;
+  }
+
   Optional<Throwable> scheduleFailure() {
     return job.calendar().flatMap(calendar -> calendar.failure(JobCalendar.seconds(env.wallClock())));
   }

@@ -7,18 +7,25 @@ import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.HostedJobs;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.shared.access.StateAccess;
 import io.rafty.vertx.spi.JobMeasurement;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
- * All periodic jobs of one node. The monitor reports their conditions and measurements, and gives their runs time to
- * end before the node stops. The jobs run on the monitor's context, and all methods are called there.
+ * All periodic jobs of one node. The monitor reports their conditions and measurements, lets operators control them,
+ * and gives their runs time to end before the node stops. The jobs run on the monitor's context, and all methods are
+ * called there, unless they say otherwise.
  */
 public final class JobMonitor implements HostedJobs {
 
@@ -26,6 +33,9 @@ public final class JobMonitor implements HostedJobs {
 
   /** The longest time that a stopping node waits for runs. The grace periods of the deployment files must cover it. */
   private static final long MAX_FINISH_MILLIS = 15_000;
+
+  /** One condition covers all paused jobs, and one all failed jobs, because there may be thousands. */
+  private static final int MAX_NAMES_IN_CONDITION = 3;
 
   private record Key(String machine, String name) {
 
@@ -38,17 +48,22 @@ public final class JobMonitor implements HostedJobs {
   private final HealthConditions conditions;
   private final Consumer<List<JobMeasurement>> meters;
   private final Map<Key, MonitoredJob> jobs = new LinkedHashMap<>();
+  private final JobDirectory directory = new JobDirectory(this::startedIn);
+  /** False if the monitor belongs to no node, so that {@code rafty jobs} does not find its jobs. */
+  private final boolean hosted;
   private boolean finishing;
 
-  private JobMonitor(Env env, HealthConditions.Listener listener, Consumer<List<JobMeasurement>> meters) {
+  private JobMonitor(Env env, boolean hosted, HealthConditions.Listener listener,
+                     Consumer<List<JobMeasurement>> meters) {
     this.env = env;
+    this.hosted = hosted;
     this.conditions = new HealthConditions(listener);
     this.meters = meters;
   }
 
   /** A monitor that belongs to no node, and logs the conditions. May be called from any thread. */
   public static JobMonitor logging(Env env) {
-    return new JobMonitor(env, (kind, subject, detail, figure) -> {
+    return new JobMonitor(env, false, (kind, subject, detail, figure) -> {
       if (!detail.isEmpty()) {
         env.log(Env.Level.WARNING, detail, Optional.empty());
       }
@@ -63,7 +78,7 @@ public final class JobMonitor implements HostedJobs {
    */
   public static JobMonitor of(RaftNode node, Env fallback) {
     return !(node instanceof LocalNode local) ? logging(fallback)
-      : (JobMonitor) local.hostJobs(env -> new JobMonitor(env,
+      : (JobMonitor) local.hostJobs(env -> new JobMonitor(env, true,
         (kind, subject, detail, figure) -> local.tell(kind, subject, detail), local::jobsMeasured));
   }
 
@@ -82,6 +97,32 @@ public final class JobMonitor implements HostedJobs {
     return job != null && !job.loops().isEmpty();
   }
 
+  private Map<String, MonitoredJob> startedIn(String machine) {
+    return jobs.entrySet().stream().filter(job -> job.getKey().machine().equals(machine))
+      .filter(job -> !job.getValue().loops().isEmpty())
+      .collect(Collectors.toMap(job -> job.getKey().name(), Map.Entry::getValue));
+  }
+
+  /** The access is never closed, because the records of jobs outlive the {@code RaftSharedData} that has made them. */
+  void offerToOperators(String machine, StateAccess access) {
+    directory.add(machine, access);
+  }
+
+  @Override
+  public Future<JsonObject> list() {
+    return env.call(() -> ExceptionSafeCalls.call(directory::list));
+  }
+
+  @Override
+  public Future<JsonObject> control(Action action, Optional<String> machine, String name) {
+    UnaryOperator<JobRecord> change = switch (action) {
+      case PAUSE -> JobRecord::paused;
+      case RESUME -> JobRecord::resumed;
+      case RUN -> JobRecord::requested;
+    };
+    return env.call(() -> ExceptionSafeCalls.call(() -> directory.control(machine, name, change)));
+  }
+
   /** Returns the job with this name, to which the caller must add a loop at once. */
   MonitoredJob monitor(String machine, String name) {
     if (jobs.isEmpty()) {
@@ -93,10 +134,15 @@ public final class JobMonitor implements HostedJobs {
   /** Repeats itself while there are jobs. */
   private void report() {
     jobs.forEach((key, job) -> {
-      conditions.set(HealthConditionKind.JOB_OVERDUE, key.subject(), job.overdueDetail());
+      conditions.set(HealthConditionKind.JOB_OVERDUE, key.subject(), withCommand(job.overdueDetail()));
       conditions.set(HealthConditionKind.JOB_BLOCKED, key.subject(), job.blockedDetail());
-      conditions.set(HealthConditionKind.JOB_SCHEDULE_FAILING, key.subject(), job.checkSchedule());
+      conditions.set(HealthConditionKind.JOB_SCHEDULE_FAILING, key.subject(), withCommand(job.checkSchedule()));
     });
+    if (hosted) {
+      conditions.set(HealthConditionKind.JOB_FAILED, summary("the last run has not succeeded for",
+        MonitoredJob::hasFailed));
+      conditions.set(HealthConditionKind.JOB_PAUSED, summary("runs are paused for", MonitoredJob::isPaused));
+    }
     // A thread may return at any moment, so a job stays until its condition has been cleared.
     jobs.entrySet().removeIf(job -> job.getValue().hasEnded()
       && conditions.detail(HealthConditionKind.JOB_BLOCKED, job.getKey().subject()).isEmpty());
@@ -104,6 +150,20 @@ public final class JobMonitor implements HostedJobs {
       env.schedule(REPORT_MILLIS, this::report);
     }
     meters.accept(measurements());
+  }
+
+  /** Names the first jobs that pass a test; empty if none does. */
+  private String summary(String beginning, Predicate<MonitoredJob> test) {
+    List<String> labels = jobs.entrySet().stream().filter(job -> test.test(job.getValue()))
+      .map(job -> JobDefinition.label(job.getKey().name())
+        + (job.getKey().machine().isEmpty() ? "" : " of '" + job.getKey().machine() + "'")).sorted().toList();
+    int shown = Math.min(labels.size(), MAX_NAMES_IN_CONDITION);
+    return labels.isEmpty() ? "" : withCommand(beginning + " " + String.join(", ", labels.subList(0, shown))
+      + (shown < labels.size() ? " and " + (labels.size() - shown) + " more" : ""));
+  }
+
+  private String withCommand(String detail) {
+    return hosted && !detail.isEmpty() ? detail + ". See 'rafty jobs'" : detail;
   }
 
   /** The details of the current conditions. */

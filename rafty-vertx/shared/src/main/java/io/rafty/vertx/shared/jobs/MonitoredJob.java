@@ -114,14 +114,35 @@ final class MonitoredJob {
     return scheduleDetail;
   }
 
+  boolean hasSchedule() {
+    return loops.stream().anyMatch(JobLoop::hasSchedule);
+  }
+
+  boolean isScheduleFailing() {
+    return !scheduleDetail.isEmpty();
+  }
+
+  private Optional<JobStatus> knownStatus() {
+    return loops.stream().flatMap(loop -> loop.knownStatus().stream()).findFirst();
+  }
+
+  boolean isPaused() {
+    return knownStatus().filter(JobStatus::paused).isPresent();
+  }
+
+  /** True if the last run that has ended on any server has not succeeded. */
+  boolean hasFailed() {
+    return knownStatus().flatMap(JobStatus::lastResult).filter(result -> result.outcome() != Outcome.SUCCEEDED)
+      .isPresent();
+  }
+
   JobMeasurement measure() {
-    Optional<JobStatus> status = loops.stream().flatMap(loop -> loop.knownStatus().stream()).findFirst();
+    Optional<JobStatus> status = knownStatus();
     Optional<Result> last = status.flatMap(JobStatus::lastResult);
     Instant now = Instant.ofEpochMilli(env.wallClock());
     return new JobMeasurement(machine, name, runsOfClosedLoops + loops.stream().mapToLong(JobLoop::runs).sum(),
       failuresOfClosedLoops + loops.stream().mapToLong(JobLoop::failures).sum(), overdueRun().isPresent(),
-      blockedThreads(), status.filter(JobStatus::paused).isPresent(),
-      !scheduleDetail.isEmpty() || last.filter(result -> result.outcome() != Outcome.SUCCEEDED).isPresent(),
+      blockedThreads(), isPaused(), isScheduleFailing() || hasFailed(),
       last.flatMap(result -> result.endedAt().map(end -> between(result.run().startedAt(), end))),
       status.flatMap(JobStatus::lastSuccess).map(success -> between(success, now)));
   }

@@ -6,6 +6,7 @@ import io.rafty.vertx.shared.JobControl;
 import io.rafty.vertx.shared.PeriodicJob;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.access.NodeStopHook;
+import io.rafty.vertx.shared.access.StateAccess;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 
@@ -29,7 +30,10 @@ public final class NodeJobs {
     this.session = new JobSession(env, machine, options, acrossNodes);
     this.jobs = new Jobs(monitor, acrossNodes ? "" : machine.get().name(), this::session, leaseMillis);
     if (!acrossNodes) {
-      env.execute(() -> stopHook.begin(env, machine.get().node(), this::end), Future.succeededFuture());
+      env.execute(() -> {
+        monitor.offerToOperators(machine.get().name(), new StateAccess(env, machine, options));
+        stopHook.begin(env, machine.get().node(), this::end);
+      }, Future.succeededFuture());
     }
   }
 

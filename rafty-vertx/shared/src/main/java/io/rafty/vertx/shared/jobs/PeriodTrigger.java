@@ -48,6 +48,13 @@ final class PeriodTrigger implements JobTrigger {
     this.periodMillis = periodMillis;
   }
 
+  /** When a stored claim should expire. It expires later if cluster time pauses meanwhile. */
+  static Optional<Instant> endOfPeriod(Buffer storedClaim, JobRecord record) {
+    Claim claim = Claim.decode(storedClaim);
+    return record.latestRun().filter(run -> run.token() == claim.token())
+      .map(run -> run.startedAt().plusMillis(claim.periodMillis()));
+  }
+
   @Override
   public long waitMillis() {
     JobRecord record = stored.record();

@@ -50,16 +50,20 @@ final class StoredJob {
           + " name, and that a server has called every(...) with it")));
   }
 
+  Future<JobStatus> status() {
+    return checkedRecord().map(JobRecord::status);
+  }
+
   /**
    * Reads the lock first, and then the record. Tokens are revisions, so a run with a token above the revision of the
    * first read has begun in between. Any other run that did not hold the lock has ended without storing its outcome.
    */
-  Future<JobStatus> status() {
+  Future<JobRecord> checkedRecord() {
     return access.read(new Query.Holders(StateAccess.JOB_KIND + name)).compose(lock -> entry.refresh().map(read -> {
       JobRecord record = record();
       long holder = lock.changes().stream().mapToLong(Change::revision).findFirst().orElse(0);
       boolean begunSince = record.status().running().filter(run -> run.token() > lock.number()).isPresent();
-      return (begunSince ? record : record.lockedBy(holder)).status();
+      return begunSince ? record : record.lockedBy(holder);
     }));
   }
 }
