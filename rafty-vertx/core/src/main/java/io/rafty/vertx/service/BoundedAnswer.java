@@ -4,7 +4,6 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.memory.HeapUsage;
-import io.rafty.vertx.service.json.HttpJson;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.vertx.core.buffer.Buffer;
@@ -15,14 +14,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes, converts or decodes the result of one query or route, and stops as soon as that takes too much memory. An
+ * Encodes or decodes the result of one query or route, and stops as soon as that takes too much memory. An
  * answer above its limit fails permanently. An answer that does not fit right now, because of other data on the heap,
  * is rejected as overloaded, so that its caller retries. The limits never depend on a measurement of the heap, because
  * that includes garbage.
  */
 final class BoundedAnswer {
 
-  /** Up to this size, an answer is converted and decoded in a faster way, which makes several copies of it. */
+  /** Up to this size, an answer is decoded in a faster way, which makes several copies of it. */
   private static final int SMALL_BYTES = 64 << 10;
   /** The heap is checked each time that a large answer has grown by this much. */
   private static final int CHECK_BYTES = 256 << 10;
@@ -58,16 +57,8 @@ final class BoundedAnswer {
 
   Buffer encode(TypeSerializer serializer, @Nullable Object value, TypeSerializer.Rules rules) {
     Json.Writing writing = out -> serializer.write(out, value, rules);
-    return write(writing, () -> Json.measure(writing, this::written));
-  }
-
-  /** Converts the stored JSON to the JSON of an HTTP response. */
-  Buffer forHttp(OutputType output, Buffer stored) {
-    if (stored.length() <= SMALL_BYTES || !output.differsInHttp()) {
-      return output.forHttp(stored);
-    }
-    Input input = new Input(stored, HttpJson.decodes(output.serializer()));
-    return write(out -> HttpJson.convertLarge(output.serializer(), input, out), input::skipRest);
+    return Objects.requireNonNull(
+      run(() -> Json.encodeLarge(writing, this::written), () -> Json.measure(writing, this::written)));
   }
 
   @Nullable Object decode(TypeSerializer serializer, Buffer json) {
@@ -75,12 +66,8 @@ final class BoundedAnswer {
     if (json.length() <= SMALL_BYTES) {
       return Json.decode(serializer, json, rules);
     }
-    Input input = new Input(json, true);
+    Input input = new Input(json);
     return run(() -> Json.read(input, in -> Json.next(in, serializer, rules)), input::skipRest);
-  }
-
-  private Buffer write(Json.Writing writing, Runnable limitCheck) {
-    return Objects.requireNonNull(run(() -> Json.encodeLarge(writing, this::written), limitCheck));
   }
 
   /**
@@ -160,7 +147,6 @@ final class BoundedAnswer {
     private static final int SKIPPED_BYTES = 8 << 10;
 
     private final Buffer json;
-    private final boolean isDecoded;
     private int position;
     private boolean isInText;
     private boolean isEscaped;
@@ -169,9 +155,8 @@ final class BoundedAnswer {
     /** The most memory that the copies of a single text have taken. */
     private long copyBytes;
 
-    private Input(Buffer json, boolean isDecoded) {
+    private Input(Buffer json) {
       this.json = json;
-      this.isDecoded = isDecoded;
       inputBytes = json.length();
     }
 
@@ -191,7 +176,7 @@ final class BoundedAnswer {
       position += count;
       long copiesBefore = copyBytes;
       int values = scan(bytes, from, from + count);
-      inputBytes += copyBytes - copiesBefore + (isDecoded ? count + (long) VALUE_OVERHEAD_BYTES * values : 0);
+      inputBytes += copyBytes - copiesBefore + count + (long) VALUE_OVERHEAD_BYTES * values;
       checkHeap();
       return count;
     }

@@ -10,12 +10,12 @@ import io.rafty.vertx.http.events.SharedMessage;
 import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.HttpWork;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.Map;
@@ -144,18 +144,23 @@ final class BrowserEventFeed {
         }));
   }
 
-  /** Returns a stored event. Throws if this code cannot read it, because a browser would then miss some fields too. */
-  private Buffer readable(Buffer event) {
-    key.service.events().decode(event);
-    return event;
+  /**
+   * Returns the JSON of an event for browsers. Throws if an accessor does, or if this code cannot read the whole event,
+   * because a browser would then miss some fields too.
+   */
+  private Buffer shown(Buffer stored) {
+    key.service.events().decode(stored);
+    try {
+      return key.service.eventOutput().forHttp(stored);
+    } catch (Throwable thrown) {
+      throw new UnreadableEventException("an accessor throws " + thrown.getClass().getName(), thrown);
+    }
   }
 
-  private SharedMessage encode(NumberedChange<Buffer> change, Vertx vertx) {
+  private SharedMessage encode(NumberedChange<Buffer> change) {
     newest.accumulateAndGet(change.number(), Math::max);
     return recent.get(change.number()).orElseGet(() -> {
-      OutputType output = key.service.eventOutput();
-      SharedMessage event = SharedMessage.event(id(change.number(), key.history), "",
-        output.forHttp(key.service.routeSerializers().inspected(output, change.event(), vertx)));
+      SharedMessage event = SharedMessage.event(id(change.number(), key.history), "", change.event());
       recent.put(change.number(), event);
       return event;
     });
@@ -190,7 +195,7 @@ final class BrowserEventFeed {
 
     private void read() {
       ReadStream<NumberedChange<Buffer>> changes = machine.changes(after,
-        Codec.of(Function.identity(), BrowserEventFeed.this::readable));
+        Codec.of(Function.identity(), BrowserEventFeed.this::shown));
       // with a finite demand, the stream reads one page at a time
       changes.pause().exceptionHandler(this::fail).endHandler(undeployed ->
         fail(new RejectedException(RejectedException.Reason.STOPPED, "the verticle that has read the changes is"
@@ -203,7 +208,7 @@ final class BrowserEventFeed {
         gaps.put(previous, change.number());
       }
       previous = change.number();
-      SharedMessage event = encode(change, context.owner());
+      SharedMessage event = encode(change);
       if (first.isEmpty()) {
         first = Optional.of(event);
         // notify the waiters in a later task, because the stream delivers the rest of the page in the current task

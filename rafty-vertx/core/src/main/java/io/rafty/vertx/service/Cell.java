@@ -6,8 +6,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * A single value in the state of {@link Service#create}, which commands can replace. In a new state it is zero, false
- * or empty, or null if its type has no such value: use {@code Cell<Optional<T>>} for such types. That also holds in
- * Kotlin, where a {@code Cell<Long?>} starts as 0, and causes a warning. In JSON, a cell is written as its value.
+ * or empty, or null if its type has no such value: use {@code Cell<Optional<T>>} for such types. In Kotlin,
+ * {@link Service#newMachine} rejects a cell whose initial value contradicts its type, such as a {@code Cell<Long?>},
+ * which would start as 0. In JSON, a cell is written as its value.
  *
  * @param <T> the type of the value
  */

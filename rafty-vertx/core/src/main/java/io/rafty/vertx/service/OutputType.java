@@ -1,29 +1,26 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.json.HttpJson;
-import io.rafty.vertx.service.json.MaskDetector;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Type;
-import java.util.function.UnaryOperator;
 
 /**
  * The type of a command result, a query result or an event.
  *
- * @param differsInHttp true if HTTP responses have other names, fields or values than the stored JSON
+ * @param differsInHttp true if HTTP responses may have other names, fields or values than the stored JSON
  */
-record OutputType(Type type, TypeSerializer serializer, boolean isVoid, boolean differsInHttp,
-                  UnaryOperator<Buffer> toHttp, MaskDetector masks) {
+record OutputType(TypeSerializer serializer, boolean isVoid, boolean differsInHttp) {
 
   static OutputType of(Type type, TypeSerializers serializers) {
-    TypeSerializer serializer = serializers.of(type);
-    return new OutputType(type, serializer, type == Void.class || type.getTypeName().equals("kotlin.Unit"),
-      serializer.contains(TypeSerializer::differsInHttp), HttpJson.of(serializer), new MaskDetector(serializer));
+    TypeSerializer serializer = serializers.ofResponse(type);
+    return new OutputType(serializer, type == Void.class || type.getTypeName().equals("kotlin.Unit"),
+      serializer.contains(TypeSerializer::differsInHttp));
   }
 
-  /** Converts the stored JSON to the JSON of an HTTP response. */
+  /** Converts the stored JSON to the JSON of an HTTP response. That runs the application's code, which may throw. */
   Buffer forHttp(Buffer stored) {
-    return toHttp.apply(stored);
+    return differsInHttp && !isVoid ? HttpJson.convert(serializer, stored) : stored;
   }
 }

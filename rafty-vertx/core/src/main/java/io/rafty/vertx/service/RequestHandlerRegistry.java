@@ -1,11 +1,8 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.json.PolymorphicSerializer;
-import io.rafty.vertx.service.json.ResponseWarnings;
 import io.rafty.vertx.service.json.TypeSerializers;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** The command handlers or the query handlers of a service, by request class. Immutable. */
@@ -29,20 +26,6 @@ record RequestHandlerRegistry<F>(PolymorphicSerializer serializer,
       all.put(kind, new Entry<>(function, OutputType.of(TypeSerializers.argument(kind, marker), serializers)));
     }
     return new RequestHandlerRegistry<>(more, all);
-  }
-
-  /** Returns a copy whose results are written by these serializers. */
-  RequestHandlerRegistry<F> withOutputsOf(TypeSerializers serializers) {
-    Map<Class<?>, Entry<F>> all = new HashMap<>(byType);
-    all.replaceAll((kind, entry) -> new Entry<>(entry.function, OutputType.of(entry.output.type(), serializers)));
-    return new RequestHandlerRegistry<>(serializer, all);
-  }
-
-  /** Returns the warnings about the result types, in the order of the names of their requests. */
-  List<String> resultWarnings() {
-    return byType.entrySet().stream().sorted(Comparator.comparing(each -> each.getKey().getName()))
-      .flatMap(each -> ResponseWarnings.of("the result of " + each.getKey().getName(),
-        each.getValue().output.serializer()).stream()).toList();
   }
 
   Entry<F> of(Object request) {

@@ -309,8 +309,8 @@ final class TransactionalServiceStateMachine<S, E>
     return ExceptionSafeCalls.call(() -> {
       Query<?> query = decodeQuery(bytes);
       Moment now = new Moment(Math.max(clusterMillis, metadata.time()), metadata.version(), metadata.lastPosition());
-      TypeSerializer.View view = AllFieldsMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED
-        : TypeSerializer.View.REDACTED;
+      TypeSerializer.View view = AllFieldsMarker.asksForResponse(bytes) ? TypeSerializer.View.HTTP
+        : AllFieldsMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED : TypeSerializer.View.REDACTED;
       return Future.succeededFuture(timed(query,
         () -> guarded(query.getClass().getSimpleName(), bytes,
           () -> service.answer(state(), query, now, view, uncommitted.committedState().locks()))));

@@ -81,7 +81,7 @@ class BoundedAnswerTest {
   }
 
   @Test
-  void aLargeAnswerIsEncodedConvertedAndDecodedLikeASmallAnswer() {
+  void aLargeAnswerIsEncodedAndDecodedLikeASmallAnswer() {
     List<Line> lines = IntStream.range(0, 3000)
       .mapToObj(id -> new Line(id, "ü€😀".repeat(id % 50), Optional.of(Optional.empty()))).toList();
     Buffer expected = Json.encode(LINES.serializer(), lines, RULES);
@@ -90,8 +90,8 @@ class BoundedAnswerTest {
 
     assertEquals(expected, json);
     assertEquals(lines, answer().decode(LINES.serializer(), json));
-    assertTrue(LINES.differsInHttp());
-    assertEquals(LINES.forHttp(expected), answer().forHttp(LINES, json));
+    assertEquals(LINES.forHttp(expected),
+      answer().encode(LINES.serializer(), lines, RULES.in(TypeSerializer.View.HTTP)));
     assertEquals(expected.appendString("more"), json.appendString("more"));
   }
 
@@ -162,7 +162,7 @@ class BoundedAnswerTest {
     List<Line> lines = Collections.nCopies(2000, LINE);
     Buffer json = answer().encode(LINES.serializer(), lines, RULES);
     List<Executable> steps = List.of(() -> answer().encode(LINES.serializer(), lines, RULES),
-      () -> answer().forHttp(LINES, json), () -> answer().decode(LINES.serializer(), json));
+      () -> answer().decode(LINES.serializer(), json));
 
     meter.bytes = heap.heap();
     for (Executable step : steps) {
@@ -188,7 +188,7 @@ class BoundedAnswerTest {
       () -> answer().encode(LINES.serializer(), Collections.nCopies(Integer.MAX_VALUE, LINE), RULES),
       () -> new BoundedAnswer(heap, OptionalLong.of(1_000_000), null)
         .encode(LINES.serializer(), Collections.nCopies(1000, LINE), RULES),
-      () -> answer().decode(numbers, manyObjects), () -> answer().forHttp(LINES, longText));
+      () -> answer().decode(numbers, manyObjects), () -> answer().decode(LINES.serializer(), longText));
 
     for (Executable step : steps) {
       meter.bytes = 0;

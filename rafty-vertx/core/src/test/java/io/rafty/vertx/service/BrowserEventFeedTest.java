@@ -11,7 +11,6 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.log.InMemoryLog;
-import io.rafty.vertx.service.json.MaskDetector;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -138,10 +137,6 @@ class BrowserEventFeedTest {
   void anEventIsEncodedOnceForAllBrowsers() {
     start(ThreadingModel.EVENT_LOOP);
     await(speaker.request(new Say(5, 3)));
-    // end the search for masked values, which decodes the first events once more
-    for (int i = 0; i <= MaskDetector.MAX_VALUES; i++) {
-      service.eventOutput().masks().inspect(service.events().encode(new Said(new Text("x"))));
-    }
     decoded.set(0);
     List<Browser> browsers = IntStream.range(0, 30).mapToObj(each -> follow("" + each % 3)).toList();
     until("all have read", () -> browsers.stream().allMatch(browser -> browser.messages.contains(event(3, 5))));

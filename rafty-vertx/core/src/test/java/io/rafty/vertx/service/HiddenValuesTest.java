@@ -1,28 +1,32 @@
 package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.rafty.vertx.service.json.MaskDetector;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.Date;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
-/** A value that its class hides, but that a response would reveal, causes a warning. */
+/** A response shows a stored field only as its class does. */
 class HiddenValuesTest {
 
   private static final String CARD = "4111222233334444";
@@ -49,51 +53,32 @@ class HiddenValuesTest {
   record Page(List<Optional<Account>> accounts, Optional<Page> next) {
   }
 
-  record Concealed(@JsonIgnore Optional<Account> ignored, @JsonIgnoreProperties({"hash", "pin"}) Account reduced) {
-  }
-
-  record Import(Account account) implements Command<Void> {
-  }
-
-  record Show() implements Query<Page> {
-  }
-
-  record Open() implements Command<Account> {
-  }
-
-  private static Service<HttpForm.State, Void> plain() {
-    return Service.create("a", HttpForm.State.class).suppressValidationWarnings();
-  }
-
-  /** Asserts that there is exactly one warning for each of these fields. */
-  static void assertNames(List<String> warnings, String... fields) {
-    assertEquals(fields.length, warnings.size(), warnings::toString);
+  /** Asserts that there is exactly one message for each of these fields. */
+  static void assertNames(List<String> messages, String... fields) {
+    assertEquals(fields.length, messages.size(), messages::toString);
     for (String field : fields) {
-      assertTrue(warnings.stream().anyMatch(warning -> warning.contains(field)), field + " in " + warnings);
+      assertTrue(messages.stream().anyMatch(message -> message.contains(field)), field + " in " + messages);
     }
   }
 
-  @Test
-  void aFieldWithoutAPublicAccessorIsNamedOnceInResultsAnswersAndEvents() {
-    Service<?, ?> both = plain().command(Open.class, (state, open, step) -> null)
-      .query(Show.class, (state, show, now) -> null);
+  /** Returns the lines of the message with which a definition is rejected. */
+  static List<String> refusal(Executable definition) {
+    return assertThrows(IllegalArgumentException.class, definition).getMessage().lines()
+      .filter(line -> !line.startsWith("If a controller")).toList();
+  }
 
-    for (Service<?, ?> service : List.of(both, plain().command(Open.class, (state, open, step) -> null),
-      plain().query(Show.class, (state, show, now) -> null), HttpForm.create(Page.class).service())) {
-      assertNames(service.warnings(), "Account.hash", "Account.pin");
-    }
-    assertTrue(both.warnings().get(0).contains("@JsonProperty(access = WRITE_ONLY)"));
+  @SuppressWarnings("unchecked") // the form is for the class of the value
+  private static <T> String response(T value) {
+    return HttpForm.create((Class<T>) value.getClass()).response(value);
   }
 
   @Test
-  void theResponseKeepsTheField() {
-    assertTrue(HttpForm.create(Account.class).response(new Account()).contains("'hash':''"));
-  }
+  void aFieldWithoutAPublicWayOutIsStoredButNotShown() {
+    Page page = new Page(List.of(Optional.of(new Account())), Optional.empty());
 
-  @Test
-  void aFieldThatCannotReachAResponseIsNotNamed() {
-    assertNames(HttpForm.create(Concealed.class).service().warnings());
-    assertNames(plain().command(Import.class, (state, command, step) -> null).warnings());
+    assertEquals("{'accounts':[{'city':'','name':'','nickname':''}],'next':null}", response(page));
+    assertEquals("{'city':'','hash':'','name':'','nickname':'','password':'','pin':''}",
+      HttpForm.create(Account.class).stored(new Account()));
   }
 
   record Masked(String card) {
@@ -103,25 +88,10 @@ class HiddenValuesTest {
     }
   }
 
-  record Cured(@JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String card) {
-    @Override
-    public String card() {
-      return "****";
-    }
-  }
-
-  record Payments(List<Masked> all) {
-  }
-
-  record Withheld(String asNull, String refused, List<String> filtered, Optional<String> emptied, long number) {
+  record Withheld(String asNull, List<String> filtered, Optional<String> emptied, long number) {
     @Override
     public String asNull() {
       return null;
-    }
-
-    @Override
-    public String refused() {
-      throw new UnsupportedOperationException(refused);
     }
 
     @Override
@@ -204,87 +174,120 @@ class HiddenValuesTest {
     }
   }
 
-  private static <T> List<String> inspect(HttpForm<T> form, T response) {
-    return form.service().eventOutput().masks().inspect(form.service().events().encode(response));
+  @Test
+  void everyWayToWithholdAValueWorks() {
+    assertEquals("{'asNull':null,'filtered':['*'],'emptied':null,'number':'*'}",
+      response(new Withheld(CARD, List.of(CARD), Optional.of(CARD), 4444)));
   }
 
   @Test
-  void aMaskIsNamedOnceAndWithoutItsValue() {
-    HttpForm<Payments> form = HttpForm.create(Payments.class);
-    Payments payments = new Payments(List.of(new Masked(CARD), new Masked(CARD)));
-
-    List<String> warnings = inspect(form, payments);
-
-    assertNames(warnings, "Masked.card");
-    assertFalse(warnings.get(0).contains("4444"));
-    assertNames(inspect(form, payments));
-    assertTrue(form.response(payments).contains(CARD));
-  }
-
-  @Test
-  void everyWayToWithholdAValueIsAMask() {
-    List<String> warnings =
-      inspect(HttpForm.create(Withheld.class), new Withheld(CARD, CARD, List.of(CARD), Optional.of(CARD), 4444));
-
-    assertNames(warnings, "Withheld.asNull", "Withheld.refused", "Withheld.filtered", "Withheld.emptied",
-      "Withheld.number");
-    assertFalse(warnings.toString().contains("4444"));
-  }
-
-  @Test
-  void neitherACopyNorAHiddenFieldIsAMask() {
+  void anAccessorMayReturnACopyOrAnotherType() {
     byte[] bytes = {1};
-    assertNames(inspect(HttpForm.create(Copies.class), new Copies(bytes, List.of(bytes),
-      new ArrayDeque<>(List.of("b", "a")), Set.of("a", "b"), JsonObject.of("a", 1), Map.of("a", bytes), "note",
-      new UUID(1, 2), 3, Optional.of("today"), "")));
-    assertNames(inspect(HttpForm.create(Cured.class), new Cured(CARD)));
+    assertEquals("{'bytes':'AQ==','files':['AQ=='],'queue':['b','a'],'tags':['b','a'],'json':{'a':1},"
+      + "'byName':{'a':'AQ=='},'note':'note','id':'00000000-0000-0001-0000-000000000002','count':3,'paid':'today',"
+      + "'blank':'none'}", response(new Copies(bytes, List.of(bytes), new ArrayDeque<>(List.of("b", "a")),
+        Set.of("a", "b"), JsonObject.of("a", 1), Map.of("a", bytes), "note", new UUID(1, 2), 3, Optional.of("today"),
+        "")));
   }
 
-  @Test
-  void aMaskIsFoundAtTheStartOfALargeResponse() {
-    assertNames(inspect(HttpForm.create(Payments.class), new Payments(Collections.nCopies(10_000, new Masked(CARD)))),
-      "Masked.card");
+  record Summary(@Since(7) long count, Masked payment) {
   }
 
-  record Report(Optional<Masked> payment, String text) {
-  }
-
-  @Test
-  void theSearchWaitsForAValueUntilItHasReadEnoughBytes() {
-    int limit = MaskDetector.MAX_TOTAL_BYTES / MaskDetector.MAX_BYTES;
-    for (int without : List.of(limit - 1, limit)) {
-      HttpForm<Report> form = HttpForm.create(Report.class);
-      for (int i = 0; i < without; i++) {
-        inspect(form, new Report(Optional.empty(), "a".repeat(2 * MaskDetector.MAX_BYTES)));
-      }
-      assertEquals(limit - without, inspect(form, new Report(Optional.of(new Masked(CARD)), "")).size());
-    }
-  }
-
-  static final class Price {
-  }
-
-  record Offer(Masked payment, Price price) {
-  }
-
-  record Lazy(List<String> cards) {
-    public Stream<String> getCards() {
-      return cards.stream().map(card -> {
-        throw new AssertionError(card);
-      });
+  record Summarized(List<Masked> payments) {
+    public Summary getPayments() {
+      return new Summary(payments.size(), payments.get(0));
     }
   }
 
   @Test
-  void anErrorInACodecOrAnAccessorDoesNotFailTheResponse() {
-    ValueCodec writeOnly = ValueCodec.create(Price.class, price -> "1", text -> {
-      throw new AssertionError("not implemented");
-    });
-    HttpForm<Offer> form =
-      new HttpForm<>(Offer.class, Service.create("a", HttpForm.State.class, Offer.class, writeOnly));
+  void theTypeOfAnAccessorHidesItsValuesTooAndRaisesNoVersion() {
+    assertEquals("{'payments':{'count':1,'payment':{'card':'****4444'}}}",
+      response(new Summarized(List.of(new Masked(CARD)))));
+    assertEquals(0, HttpForm.create(Summarized.class).service().version());
+  }
 
-    assertNames(inspect(form, new Offer(new Masked(CARD), new Price())), "Masked.card");
-    assertNames(inspect(HttpForm.create(Lazy.class), new Lazy(List.of(CARD))), "Lazy.cards");
+  static final class Namesakes {
+    private String userName = "shown";
+    private String username = "private";
+
+    public String getUserName() {
+      return userName;
+    }
+  }
+
+  @Test
+  void anAccessorBelongsToOneField() {
+    assertEquals("{'userName':'shown'}", response(new Namesakes()));
+  }
+
+  static final class Fluent {
+    private String hash = "";
+
+    public String hash() {
+      return hash;
+    }
+  }
+
+  record Legacy(long created) {
+    public Date getCreated() {
+      return new Date(created);
+    }
+  }
+
+  record Foreign(@java.beans.Transient String session) {
+  }
+
+  record Concealed(@JsonIgnore Optional<Fluent> ignored, @JsonIgnoreProperties("created") Legacy reduced) {
+  }
+
+  record Import(Legacy legacy, Foreign foreign) implements Command<Void> {
+  }
+
+  @Test
+  void whatResponsesCannotHonorIsAnErrorOnlyIfItCanReachThem() {
+    assertNames(refusal(() -> HttpForm.create(Fluent.class)), "Fluent.hash, because Jackson would not call");
+    assertNames(refusal(() -> HttpForm.create(Legacy.class)), "Legacy.created through getCreated()");
+    assertNames(refusal(() -> HttpForm.create(Foreign.class)), "@java.beans.Transient on");
+
+    assertEquals("{'reduced':{}}", response(new Concealed(Optional.of(new Fluent()), new Legacy(1))));
+    Service.create("a", HttpForm.State.class).command(Import.class, (state, command, step) -> null).newMachine();
+  }
+
+  record Charged(long cents, String card) {
+    Charged {
+      cents += 30;
+    }
+
+    @Override
+    public String card() {
+      return "****";
+    }
+  }
+
+  record Ranking(SortedSet<String> names, SortedMap<String, Integer> points) {
+  }
+
+  @Test
+  void decodingChangesNeitherValuesNorTheirOrder() {
+    SortedMap<String, Integer> points = new TreeMap<>(Comparator.comparing(String::length));
+    points.putAll(Map.of("b", 1, "cc", 2, "aaa", 3));
+
+    assertEquals("{'cents':130,'card':'****'}", response(new Charged(100, CARD)));
+    assertEquals("{'names':['b','cc','aaa'],'points':{'b':1,'cc':2,'aaa':3}}",
+      response(new Ranking((SortedSet<String>) points.keySet(), points)));
+  }
+
+  record Receipt(Masked payment, @Since(1) List<String> notes) {
+  }
+
+  @Test
+  void valuesOfOlderAndNewerCodeAreShownAsThisCodeSays() {
+    OutputType output = HttpForm.create(Receipt.class).service().eventOutput();
+
+    for (String stored : List.of("{'payment':{'card':'#'}}", "{'payment':{'card':'#','pin':1},'notes':[],'key':'k'}")) {
+      assertEquals("{'payment':{'card':'****4444'},'notes':[]}",
+        HttpForm.text(output.forHttp(HttpForm.json(stored.replace("#", CARD)))));
+    }
   }
 
   sealed interface Means {
@@ -302,32 +305,14 @@ class HiddenValuesTest {
   record Box<T>(T value) {
   }
 
-  record Wallet(Map<String, List<Optional<Means>>> means, Map<Masked, Box<Cell<Lazy>>> byCard) {
+  record Wallet(Map<String, List<Optional<Means>>> means, Map<Masked, Box<Cell<Masked>>> byCard) {
   }
 
   @Test
-  void aMaskIsFoundAtAnyDepthAndInAnInheritedAccessor() {
-    assertNames(inspect(HttpForm.create(Wallet.class), new Wallet(Map.of("a", List.of(Optional.of(new Card(CARD)))),
-      Map.of(new Masked(CARD), new Box<>(Cell.of(new Lazy(List.of(CARD))))))), "Card.number", "Masked.card",
-      "Lazy.cards");
-  }
-
-  record Counted(String text) {
-    static final List<String> CALLS = new ArrayList<>();
-
-    @Override
-    public String text() {
-      CALLS.add(text);
-      return text;
-    }
-  }
-
-  @Test
-  void onlyTheFirstValuesAreCompared() {
-    HttpForm<Counted> form = HttpForm.create(Counted.class);
-    for (int i = 0; i < 2 * MaskDetector.MAX_VALUES; i++) {
-      inspect(form, new Counted("a"));
-    }
-    assertEquals(MaskDetector.MAX_VALUES, Counted.CALLS.size());
+  void aMaskAppliesAtAnyDepthAndFromAnInheritedAccessor() {
+    assertEquals("{'means':{'a':[{'Card':{'number':'****'}}]},"
+      + "'byCard':[{'key':{'card':'****4444'},'value':{'value':{'card':'****4444'}}}]}",
+      response(new Wallet(Map.of("a", List.of(Optional.of(new Card(CARD)))),
+        Map.of(new Masked(CARD), new Box<>(Cell.of(new Masked(CARD)))))));
   }
 }

@@ -1,5 +1,7 @@
 package io.rafty.vertx.service;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.StrictRequestValidator;
 import io.rafty.vertx.service.json.TypeSerializer;
@@ -48,7 +50,11 @@ record HttpForm<T>(Class<T> type, Service<?, T> service) {
     return text(service.events().encode(value));
   }
 
+  /** Returns the response to a command, and asserts that a query, which decodes nothing, has the same response. */
   String response(T value) {
-    return text(service.eventOutput().forHttp(service.events().encode(value)));
+    String converted = text(service.eventOutput().forHttp(service.events().encode(value)));
+    assertEquals(converted, text(Json.encode(service.eventOutput().serializer(), value,
+      TypeSerializer.Rules.LENIENT.in(TypeSerializer.View.HTTP))));
+    return converted;
   }
 }

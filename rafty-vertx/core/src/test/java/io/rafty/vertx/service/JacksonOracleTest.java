@@ -94,8 +94,6 @@ class JacksonOracleTest {
     "interface", "# interface Top { } record Sample(String name, String secret) implements Top { }"));
 
   private static final Map<String, String> OTHERS = Map.of(
-    "leftOutByFactory", "record Sample(String name, String secret) { @JsonCreator static Sample of(" + NAMED
-      + ") { return new Sample(name, \"\"); } }",
     "backReference", "final class Sample { public String name; @BackReference public String secret; }");
 
   private record Exposure(boolean inResponse, boolean fromBody) {
@@ -156,7 +154,7 @@ class JacksonOracleTest {
     all.put(place + way + "_nested", source.replace("#", "@Nested" + way));
   }
 
-  private static URLClassLoader compile(Map<String, String> samples, Path folder) throws IOException {
+  static URLClassLoader compile(Map<String, String> samples, Path folder) throws IOException {
     StringBuilder source = new StringBuilder(HEADER).append(bundles());
     samples.forEach((name, sample) -> source.append("class ").append(name).append(" { ")
       .append(sample.replace("final class", "static final class")).append(" }\n"));

@@ -1,5 +1,7 @@
 package io.rafty.vertx.service;
 
+import static io.rafty.vertx.service.HiddenValuesTest.assertNames;
+import static io.rafty.vertx.service.HiddenValuesTest.refusal;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,11 +15,15 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIgnoreType;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonView;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.NullSerializer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -46,14 +52,6 @@ class OverlookedAnnotationsTest {
   record Renamed(@FullName String name) {
   }
 
-  record Created(String name) {
-
-    @JsonCreator
-    static Created of(@JsonProperty("name") String name) {
-      return new Created(name.strip());
-    }
-  }
-
   static final class Misnamed {
     public String name = "";
 
@@ -75,7 +73,6 @@ class OverlookedAnnotationsTest {
   void whatHidesNothingOnlyWarns() {
     assertOnlyWarns(Harmless.class, "@JsonInclude on");
     assertOnlyWarns(Renamed.class, "responses call it 'name'");
-    assertOnlyWarns(Created.class, "does not call the @JsonCreator");
     assertOnlyWarns(Misnamed.class, "setTitle() hides nothing");
     assertEquals(new Renamed("ann"), HttpForm.create(Renamed.class).body("{'full_name':'ann'}"));
   }
@@ -87,7 +84,7 @@ class OverlookedAnnotationsTest {
   }
 
   static final class Register {
-    private String name = "";
+    public String name = "";
     @Secret
     private String hash = "";
     private boolean admin;
@@ -168,6 +165,53 @@ class OverlookedAnnotationsTest {
   void whatHidesInAWayThatCannotBeReproducedIsRejected() {
     String message = assertThrows(IllegalArgumentException.class, () -> HttpForm.create(Invisible.class)).getMessage();
     assertTrue(message.startsWith("@JsonAutoDetect") && message.contains("put @JsonIgnore on each field"), message);
+  }
+
+  @Retention(RetentionPolicy.RUNTIME)
+  @JacksonAnnotationsInside
+  @JsonView(Object.class)
+  @interface ForAdmins {
+  }
+
+  @Retention(RetentionPolicy.RUNTIME)
+  @JacksonAnnotationsInside
+  @JsonSerialize(using = NullSerializer.class)
+  @interface Blanked {
+  }
+
+  @Retention(RetentionPolicy.RUNTIME)
+  @JacksonAnnotationsInside
+  @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = Object.class)
+  @interface Filtered {
+  }
+
+  record Viewed(@ForAdmins String name) {
+  }
+
+  record Serialized(@Blanked String name) {
+  }
+
+  record Included(@Filtered String name) {
+  }
+
+  @Retention(RetentionPolicy.RUNTIME)
+  @JacksonAnnotationsInside
+  @JsonProperty("name")
+  @interface AsName {
+  }
+
+  record Replaced(String name) {
+    @AsName
+    String initials() {
+      return "";
+    }
+  }
+
+  @Test
+  void anIndirectAnnotationThatCouldMaskAValueIsRejected() {
+    Map.of(Viewed.class, "@JsonView", Serialized.class, "@JsonSerialize", Included.class, "@JsonInclude",
+      Replaced.class, "@JsonProperty").forEach((type, annotation) ->
+      assertNames(refusal(() -> HttpForm.create(type)), annotation + " on " + type.getName()));
   }
 
   @Test

@@ -22,8 +22,12 @@ final class Replica<S> {
 
   @SuppressWarnings("unchecked")
   Replica(Service<S, ?> service) {
+    this(service, (TransactionalServiceStateMachine<S, ?>) service.newMachine());
+  }
+
+  Replica(Service<S, ?> service, TransactionalServiceStateMachine<S, ?> machine) {
     this.service = service;
-    this.machine = (TransactionalServiceStateMachine<S, ?>) service.newMachine();
+    this.machine = machine;
     machine.attach();
   }
 

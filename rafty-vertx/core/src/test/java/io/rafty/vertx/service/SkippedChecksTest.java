@@ -1,10 +1,12 @@
 package io.rafty.vertx.service;
 
 import static io.rafty.vertx.service.HiddenValuesTest.assertNames;
+import static io.rafty.vertx.service.HiddenValuesTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -23,11 +25,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Checks that a request's class declares either run in a validator, or cause a warning. */
+/** Checks that a request's class declares either run in a validator, or are an error. */
 class SkippedChecksTest {
 
   @Constraint(validatedBy = {})
@@ -84,20 +87,50 @@ class SkippedChecksTest {
 
   @Test
   void eachPlaceWithConstraintsIsNamedOnce() {
-    assertNames(with(Book.class).warnings(), "@Max and @Min on " + Book.class.getName() + ".nights", "Book.wishes",
-      "@Pattern on " + Guest.class.getName() + ".name", "Guest.age", "Book.isShort()",
+    assertNames(refusal(with(Book.class)::newMachine), "@Max and @Min on " + Book.class.getName() + ".nights",
+      "Book.wishes", "@Pattern on " + Guest.class.getName() + ".name", "Guest.age", "Book.isShort()",
       "@Plausible on " + Book.class.getName() + ". ");
   }
 
   @Test
   void aQueryIsNamedButNotItsAnswer() {
-    assertNames(Service.create("a", State.class).query(Search.class, (state, search, now) -> null).warnings(),
+    assertNames(refusal(Service.create("a", State.class).query(Search.class, (state, search, now) -> null)::newMachine),
       "Search.page");
   }
 
   @Test
   void skippedAndMissingSettersAreNamed() {
-    assertNames(with(Bean.class).warnings(), "Bean.nights without calling its setter", "Bean.admin, which has no");
+    assertNames(refusal(with(Bean.class)::newMachine), "Bean.nights without calling its setter",
+      "Bean.admin, which is not public");
+  }
+
+  record Email(String address) {
+    @JsonCreator
+    static Email parse(String text) {
+      return new Email(text.strip());
+    }
+  }
+
+  enum Size {
+    SMALL;
+
+    @JsonCreator
+    static Size parse(String text) {
+      return SMALL;
+    }
+  }
+
+  record Order(Optional<Email> email, Map<Size, Integer> pieces) implements Command<Void> {
+  }
+
+  record Reorder(@JsonIgnore Optional<Order> earlier) implements Command<Order> {
+  }
+
+  @Test
+  void aCreatorIsNamedOnlyIfABodyWouldBypassIt() {
+    assertNames(refusal(with(Order.class)::newMachine), "@JsonCreator of " + Email.class.getName(),
+      "@JsonCreator of " + Size.class.getName());
+    Service.create("a", State.class).command(Reorder.class, (state, reorder, step) -> null).newMachine();
   }
 
   record Audit(@JsonProperty(access = JsonProperty.Access.READ_ONLY) UUID id, Instant since) {
@@ -114,15 +147,14 @@ class SkippedChecksTest {
   }
 
   @Test
-  void aValidatorEndsOnlyTheWarningsAboutConstraints() {
-    assertNames(with(Book.class).validator(request -> { }).warnings());
-    assertNames(with(Bean.class).validator(request -> { }).warnings(), "Bean.nights", "Bean.admin");
+  void aValidatorCuresOnlyConstraints() {
+    with(Book.class).validator(request -> { }).newMachine();
+    assertNames(refusal(with(Bean.class).validator(request -> { })::newMachine), "Bean.nights", "Bean.admin");
   }
 
   @Test
-  void theWarningsCanBeTurnedOffBeforeOrAfterACommandIsAdded() {
-    assertNames(with(Book.class).suppressValidationWarnings().command(Bean.class, (state, bean, step) -> null)
-      .warnings());
+  void aControllerCanBeDeclaredBeforeOrAfterACommandIsAdded() {
+    with(Book.class).suppressValidationWarnings().command(Bean.class, (state, bean, step) -> null).newMachine();
   }
 
   private final List<Object> checked = new ArrayList<>();

@@ -170,11 +170,16 @@ class KotlinSchemaTest {
   data class CuredHotel(val holder: Cell<Long?> = Cell.of(0L), val first: Cell<First?>,
                         val last: Cell<java.util.Optional<First>>)
 
+  data class RetypedHotel(val holder: Cell<Long>, val first: Cell<First?>, val last: Cell<First?>)
+
   @Test
   fun theAdviceAboutCellsCanBeFollowedInARunningService() {
-    assertEquals(3, code<WarnedHotel>().warnings().size)
-    assertEquals(listOf<String>(), code<CuredHotel>().warnings())
-    assertChange(code<WarnedHotel>(), code<CuredHotel>())
+    assertEquals(3, HiddenValuesTest.refusal { code<WarnedHotel>().newMachine() }.size)
+    // f0f00534 starts this code, and only warns
+    val released = Replica(code<WarnedHotel>(), TransactionalServiceStateMachine(code<WarnedHotel>()))
+    released.machine.caughtUp()
+    log += { it.machine.applyUpgradeRecord(released.machine.schema()) }
+    assertRejected(code<RetypedHotel>(), "holder")
     assertEquals("", conflict(start(code<CuredHotel>())))
   }
 

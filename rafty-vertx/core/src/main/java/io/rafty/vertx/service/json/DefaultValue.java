@@ -1,5 +1,6 @@
 package io.rafty.vertx.service.json;
 
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     evaluated
  * @param varies true if two evaluations with the same arguments have given different values
  * @param hasContent true if the value contains a collection or cell that is not empty
- * @param isEvaluated false if a constructor has rejected the sample values
+ * @param isEvaluated false if a constructor or a codec has rejected the sample values, by throwing anything at all
  */
 record DefaultValue(Optional<String> json, boolean varies, boolean hasContent, boolean isEvaluated) {
 
@@ -23,17 +24,14 @@ record DefaultValue(Optional<String> json, boolean varies, boolean hasContent, b
 
   /** Evaluates the default with the first sample values, and returns its JSON; empty if that fails. */
   static Optional<String> observe(ObjectSerializer owner, ObjectSerializer.Part field) {
-    try {
-      return Optional.of(Json.encodeText(field.serializer(), evaluate(owner, field, 0), RULES));
-    } catch (RuntimeException rejectedSample) {
-      return Optional.empty();
-    }
+    return ExceptionSafeCalls.value(
+      () -> Optional.of(Json.encodeText(field.serializer(), evaluate(owner, field, 0), RULES)), Optional.empty());
   }
 
   /** Evaluates the default again. {@code earlier} is the result of {@link #observe}. */
   static DefaultValue of(ObjectSerializer owner, ObjectSerializer.Part field, Optional<String> earlier) {
     TypeSerializer serializer = field.serializer();
-    try {
+    return ExceptionSafeCalls.value(() -> {
       Object withOtherArguments = evaluate(owner, field, 1);
       Object value = evaluate(owner, field, 0);
       String json = Json.encodeText(serializer, value, RULES);
@@ -41,9 +39,7 @@ record DefaultValue(Optional<String> json, boolean varies, boolean hasContent, b
       boolean isConstant = !varies && json.equals(Json.encodeText(serializer, withOtherArguments, RULES));
       return new DefaultValue(isConstant ? Optional.of(json) : Optional.empty(), varies,
         hasContent(serializer, value) && hasContent(serializer, withOtherArguments), true);
-    } catch (RuntimeException rejectedSample) {
-      return NOT_EVALUATED;
-    }
+    }, NOT_EVALUATED);
   }
 
   private static @Nullable Object evaluate(ObjectSerializer owner, ObjectSerializer.Part field, int sample) {
@@ -55,13 +51,9 @@ record DefaultValue(Optional<String> json, boolean varies, boolean hasContent, b
    * so that a wider type, or added, removed or reordered fields, are no difference.
    */
   boolean differsFrom(String recorded, TypeSerializer serializer) {
-    try {
-      return json.isPresent() && !json.get().equals(recorded) && !json.get().equals(
-        Json.encodeText(serializer, Json.decode(serializer, Buffer.buffer(recorded), TypeSerializer.Rules.LENIENT),
-          RULES));
-    } catch (RuntimeException unreadable) {
-      return true;
-    }
+    return json.isPresent() && !json.get().equals(recorded) && ExceptionSafeCalls.value(() -> !json.get().equals(
+      Json.encodeText(serializer, Json.decode(serializer, Buffer.buffer(recorded), TypeSerializer.Rules.LENIENT),
+        RULES)), true);
   }
 
   private static boolean hasContent(TypeSerializer serializer, @Nullable Object value) {

@@ -10,16 +10,22 @@ final class EnumSerializer implements StringFormSerializer {
   record Constant(Object value, JsonNames names, int since) {
   }
 
+  private final Class<?> type;
   private final List<Constant> constants;
   private final JsonNames.Index<Constant> index = new JsonNames.Index<>();
 
   /** The constants must be in declaration order. */
   EnumSerializer(Class<?> type, List<Constant> constants) {
+    this.type = type;
     this.constants = constants;
     constants.forEach(constant -> index.add(constant.names, constant).ifPresent(other -> {
       throw new IllegalArgumentException(other.value + " and " + constant.value + " of " + type.getName()
         + " have the same name in JSON: change the annotation");
     }));
+  }
+
+  Class<?> type() {
+    return type;
   }
 
   List<Constant> constants() {

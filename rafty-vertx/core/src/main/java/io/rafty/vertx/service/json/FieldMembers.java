@@ -7,30 +7,19 @@ import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.List;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** The accessors, setters and annotations of a stored field. The library itself reads and sets only the field. */
+/** The accessors, setters and annotations of a stored field. */
 final class FieldMembers {
 
-  /** A public method that returns the field. */
-  record Accessor(Method method) {
-
-    String name() {
-      return method.getName();
-    }
-
-    @Nullable Object call(Object owner) throws ReflectiveOperationException {
-      return method.invoke(owner);
-    }
-  }
+  private static final Pattern GETTER = Pattern.compile("(get|is)\\P{Ll}");
 
   private final ClassLayout layout;
   private final Field field;
-  /** Cached, because the search is slow, and responses need it on an event loop. A race only repeats the search. */
-  private @Nullable List<Accessor> accessors;
 
   FieldMembers(ClassLayout layout, Field field) {
     this.layout = layout;
@@ -41,26 +30,44 @@ final class FieldMembers {
     return layout;
   }
 
+  Field field() {
+    return field;
+  }
+
   private JacksonPlaces places() {
-    return new JacksonPlaces(layout.type(), layout.properties().stream().map(ClassLayout.Property::field).toList());
+    return new JacksonPlaces(layout.type(), layout.fields());
   }
 
-  List<Accessor> accessors() {
-    List<Accessor> found = accessors;
-    if (found == null) {
-      found = findAccessors();
-      accessors = found;
-    }
-    return found;
+  /**
+   * Returns the method that shows the field: a public method, or one with {@code @JsonProperty}. Among several, the
+   * choice is that of Jackson, in which {@code getCard()} takes precedence over a record's {@code card()}.
+   */
+  Optional<Method> accessor() {
+    return places().getters(field).filter(this::isAccessor)
+      .min(Comparator.comparing((Method method) -> !hasJsonProperty(method))
+        .thenComparing(method -> !method.getName().startsWith("get")).thenComparing(this::hasNoPrefix));
   }
 
-  /** A method such as {@code isPaid()} counts as an accessor only for a boolean field. */
-  private List<Accessor> findAccessors() {
+  /** A method such as {@code isPaid()} counts as an accessor of {@code paid} only if that is a boolean. */
+  private boolean isAccessor(Method method) {
     boolean isBoolean = field.getType() == boolean.class || field.getType() == Boolean.class;
-    return places().getters(field).filter(method -> Modifier.isPublic(method.getModifiers())
+    return (Modifier.isPublic(method.getModifiers()) || hasJsonProperty(method))
       && !Modifier.isStatic(method.getModifiers()) && !method.isBridge() && method.getReturnType() != void.class
-      && (isBoolean || !method.getName().equalsIgnoreCase("is" + field.getName())) && method.trySetAccessible())
-      .map(Accessor::new).toList();
+      && (isBoolean || !method.getName().equalsIgnoreCase("is" + field.getName())) && method.trySetAccessible();
+  }
+
+  private boolean hasNoPrefix(Method accessor) {
+    return !GETTER.matcher(accessor.getName()).lookingAt() && !accessor.getName().equals("get" + field.getName());
+  }
+
+  /** True for an accessor such as {@code card()} outside a record, which Jackson ignores unless it is annotated. */
+  boolean isUnknownToJackson(Method accessor) {
+    return !layout.type().isRecord() && hasNoPrefix(accessor)
+      && places().getters(field).noneMatch(FieldMembers::hasJsonProperty);
+  }
+
+  private static boolean hasJsonProperty(AnnotatedElement element) {
+    return JacksonAnnotation.among(element.getAnnotations()).stream().anyMatch(each -> each.is("JsonProperty"));
   }
 
   boolean hasSetter() {
@@ -69,8 +76,7 @@ final class FieldMembers {
 
   /** True if Jackson too would use the field without an accessor or setter. */
   boolean isOpenToJackson() {
-    return Modifier.isPublic(field.getModifiers())
-      || JacksonAnnotation.among(field.getAnnotations()).stream().anyMatch(each -> each.is("JsonProperty"));
+    return Modifier.isPublic(field.getModifiers()) || hasJsonProperty(field);
   }
 
   /** The annotations of the field, its type arguments and its getters. This includes those of a Kotlin property. */

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 record JacksonAccess(boolean hidden, boolean readOnly) {
 
   static final JacksonAccess OPEN = new JacksonAccess(false, false);
-  static final JacksonAccess READ_ONLY = new JacksonAccess(false, true);
 
+  private static final JacksonAccess READ_ONLY = new JacksonAccess(false, true);
   private static final JacksonAccess CLOSED = new JacksonAccess(true, true);
   private static final String PROPERTY = "JsonProperty";
   private static final String IGNORE = "JsonIgnore";
@@ -98,10 +98,9 @@ record JacksonAccess(boolean hidden, boolean readOnly) {
       || (annotation.is(IGNORE_LISTED) && !annotation.texts("value").isEmpty());
   }
 
-  /** True if the annotation hides fields in a way that this class does not reproduce. */
-  static boolean cannotHide(JacksonAnnotation annotation, boolean isOnClass) {
-    return limitsVisibility(annotation)
-      || (!isOnClass && hides(annotation) && (annotation.is(IGNORE_LISTED) || annotation.is(INCLUDE_LISTED)));
+  /** True if this class hides the same fields as the annotation does in Jackson. */
+  static boolean reproduces(JacksonAnnotation annotation, boolean isOnClass) {
+    return annotation.is(INCLUDE_LISTED) ? isOnClass : HIDING.contains(annotation.name()) || isInjectedOnly(annotation);
   }
 
   private static boolean limitsVisibility(JacksonAnnotation annotation) {

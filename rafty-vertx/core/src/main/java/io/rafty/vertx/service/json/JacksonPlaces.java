@@ -87,8 +87,17 @@ record JacksonPlaces(Class<?> type, List<Field> fields) {
 
   private boolean isNamed(Method method, String verb, Field field) {
     String plain = KOTLIN_SUFFIX.matcher(method.getName()).replaceFirst("");
+    if (fields.stream().anyMatch(other -> !other.equals(field) && isExactlyNamed(plain, verb, other))) {
+      // the class has fields such as userName and username
+      return isExactlyNamed(plain, verb, field);
+    }
     return method.getName().equalsIgnoreCase(verb + field.getName())
       || implicitNames(field).anyMatch(name -> plain.equalsIgnoreCase(verb + name));
+  }
+
+  private static boolean isExactlyNamed(String method, String verb, Field field) {
+    String name = field.getName();
+    return method.equals(verb.isEmpty() ? name : verb + Character.toUpperCase(name.charAt(0)) + name.substring(1));
   }
 
   private Stream<String> implicitNames(Field field) {
@@ -147,19 +156,9 @@ record JacksonPlaces(Class<?> type, List<Field> fields) {
   /** The constructors and factories with {@code @JsonCreator} that the library does not call. */
   List<Executable> otherCreators() {
     return Stream.<Executable>concat(Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))
-      .filter(each -> each.getParameterCount() > 0 && !isPrimary(each)
+      .filter(each -> each.getParameterCount() > 0 && !isPrimary(each) && !each.getName().startsWith("constructor-impl")
         && JacksonAnnotation.among(each.getAnnotations()).stream()
           .anyMatch(annotation -> annotation.is("JsonCreator") && !annotation.text("mode").equals("DISABLED")))
       .toList();
-  }
-
-  /**
-   * True if Jackson could not set this field of a record: the record has {@code @JsonCreator}s besides its canonical
-   * constructor, and each of them takes only other fields as its parameters.
-   */
-  boolean isLeftOutByCreators(Field field) {
-    List<Executable> creators = type.isRecord() ? otherCreators() : List.of();
-    return !creators.isEmpty() && creators.stream().allMatch(creator -> parameters(creator, field).findAny().isEmpty()
-      && fields.stream().flatMap(each -> parameters(creator, each)).count() == creator.getParameterCount());
   }
 }

@@ -30,7 +30,7 @@ record JsonNames(String stored, String http, List<String> aliases, boolean hidde
   }
 
   boolean differInHttp() {
-    return hidden || !http.equals(stored) || !within.hidden().isEmpty();
+    return !http.equals(stored);
   }
 
   /** Finds the members of one type by their names. */

@@ -5,7 +5,11 @@ import java.net.URI;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The order of a map or set: the natural order of its keys if they have one, and otherwise field by field. */
@@ -68,15 +72,24 @@ public final class KeyOrder {
     return comparator == null ? ((Comparable<Object>) one).compareTo(other) : comparator.compare(one, other);
   }
 
-  /** Returns the reverse order if the keys were written in descending order, and otherwise the standard order. */
-  @Nullable Comparator<Object> directionOf(Collection<Object> keys) {
+  /**
+   * Returns the reverse order if the keys were written in descending order. Otherwise, returns the standard order,
+   * unless the rules keep any order.
+   */
+  @Nullable Comparator<Object> directionOf(Collection<Object> keys, TypeSerializer.Rules rules) {
+    Set<Integer> steps = new HashSet<>();
     Object previous = null;
     for (Object key : keys) {
-      if (previous != null && compare(previous, key) < 0) {
-        return comparator;
+      if (previous != null) {
+        steps.add(Integer.signum(compare(previous, key)));
       }
       previous = key;
     }
-    return keys.size() < 2 ? comparator : Collections.reverseOrder(comparator);
+    if (rules.hooks().keepsAnyOrder() && (steps.size() > 1 || steps.contains(0))) {
+      Map<Object, Integer> positions = new HashMap<>();
+      keys.forEach(key -> positions.put(key, positions.size()));
+      return Comparator.comparing(key -> positions.getOrDefault(key, Integer.MAX_VALUE)).thenComparing(this::compare);
+    }
+    return steps.isEmpty() || steps.contains(-1) ? comparator : Collections.reverseOrder(comparator);
   }
 }

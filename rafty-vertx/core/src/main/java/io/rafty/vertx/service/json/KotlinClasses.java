@@ -1,5 +1,6 @@
 package io.rafty.vertx.service.json;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,6 +20,7 @@ import kotlin.reflect.KFunction;
 import kotlin.reflect.KParameter;
 import kotlin.reflect.KType;
 import kotlin.reflect.KTypeProjection;
+import kotlin.reflect.KVisibility;
 import kotlin.reflect.full.KClasses;
 import kotlin.reflect.full.KTypes;
 import kotlin.reflect.jvm.KCallablesJvm;
@@ -110,6 +112,14 @@ final class KotlinClasses {
       Optional.empty());
     KCallablesJvm.setAccessible(primary, true);
     return Optional.of(layout);
+  }
+
+  /** True if the primary constructor takes arguments, is private, and does not have {@code @JsonCreator}. */
+  static boolean hidesConstructor(Class<?> type) {
+    KFunction<?> primary = KClasses.getPrimaryConstructor(JvmClassMappingKt.getKotlinClass(type));
+    return primary != null && !primary.getParameters().isEmpty() && primary.getVisibility() == KVisibility.PRIVATE
+      && JacksonAnnotation.among(primary.getAnnotations().toArray(Annotation[]::new)).stream()
+        .noneMatch(annotation -> annotation.is("JsonCreator"));
   }
 
   /** Explains why a parameter of the primary constructor has no stored field, and what to do. */

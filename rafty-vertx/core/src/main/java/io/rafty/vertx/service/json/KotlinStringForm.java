@@ -14,30 +14,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fields the serializer of the stored form
  * @param jdk the serializer of the JDK's class
- * @param inResponses false if responses have the stored form
  */
-record KotlinStringForm(ObjectSerializer fields, ScalarSerializer jdk, boolean inResponses)
-  implements StringFormSerializer {
+record KotlinStringForm(ObjectSerializer fields, ScalarSerializer jdk) implements StringFormSerializer {
 
   private static final int MAX_NANOS = 999_999_999;
 
   /** Returns the string form of a class; empty for any class other than those two. */
-  static Optional<KotlinStringForm> of(ObjectSerializer fields, boolean inResponses) {
+  static Optional<KotlinStringForm> ofFields(ObjectSerializer fields) {
     Optional<ScalarSerializer> jdk = switch (fields.type().getName()) {
       case "kotlin.time.Instant" -> ScalarSerializer.of(Instant.class);
       case "kotlin.uuid.Uuid" -> ScalarSerializer.of(UUID.class);
       default -> Optional.empty();
     };
-    return jdk.map(scalar -> new KotlinStringForm(fields, scalar, inResponses));
+    return jdk.map(scalar -> new KotlinStringForm(fields, scalar));
   }
 
   /** Returns the string form of a serializer's type; null if it has none. */
   static @Nullable KotlinStringForm of(@Nullable TypeSerializer serializer) {
     return serializer instanceof ObjectSerializer object ? object.stringForm() : null;
-  }
-
-  boolean isWritten(Rules rules) {
-    return inResponses && rules.view() == View.HTTP;
   }
 
   @Override

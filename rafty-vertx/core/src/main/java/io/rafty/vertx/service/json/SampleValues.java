@@ -1,5 +1,6 @@
 package io.rafty.vertx.service.json;
 
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -49,10 +50,6 @@ final class SampleValues {
   }
 
   private static Optional<Object> parse(ScalarSerializer scalar, String text) {
-    try {
-      return Optional.ofNullable(scalar.parser().apply(text));
-    } catch (RuntimeException otherSyntax) {
-      return Optional.empty();
-    }
+    return ExceptionSafeCalls.value(() -> Optional.of(scalar.parser().apply(text)), Optional.empty());
   }
 }

@@ -37,6 +37,16 @@ public interface ValueHooks {
     return false;
   }
 
+  /** True if a sorted set or map of a result is read in its written order, even if a custom comparator gave it that. */
+  default boolean keepsAnyOrder() {
+    return false;
+  }
+
+  /** Returns the value that a response shows for a field, given the value that its class shows. */
+  default @Nullable Object shown(ObjectSerializer.Part field, Object owner, @Nullable Object value) {
+    return value;
+  }
+
   /**
    * Called when a constructor or a codec has thrown an exception. Either throws, or returns a placeholder for the
    * value.

@@ -1,7 +1,9 @@
 package io.rafty.vertx.service
 
+import com.fasterxml.jackson.annotation.JsonCreator
 import com.fasterxml.jackson.annotation.JsonProperty
 import io.rafty.vertx.service.HiddenValuesTest.assertNames
+import io.rafty.vertx.service.HiddenValuesTest.refusal
 import jakarta.validation.constraints.Min
 import java.time.Instant
 import java.util.Optional
@@ -12,14 +14,16 @@ import org.junit.jupiter.api.Test
 
 typealias Basket = MutableList<String>
 
-/** The habits of Kotlin programmers cause a warning only if they are mistakes. */
-class KotlinWarningsTest {
+/** The habits of Kotlin programmers are errors only if they are mistakes. */
+class KotlinHabitsTest {
 
   @JvmInline
   value class Token(private val text: String)
 
   data class Account(val name: String, @param:JsonProperty("password_hash") private val hash: String,
-                     @kotlinx.serialization.Transient val session: String = "")
+                     private val token: Token)
+
+  data class Session(@kotlinx.serialization.Transient val id: String = "")
 
   data class Cured(val name: String,
                    @field:JsonProperty(access = JsonProperty.Access.WRITE_ONLY) private val hash: Token)
@@ -32,13 +36,17 @@ class KotlinWarningsTest {
     fun getCard() = "****" + card.takeLast(4)
   }
 
-  private fun <T : Any> masksIn(value: T) = HttpForm.create(value.javaClass).service()
-    .let { it.eventOutput().masks().inspect(it.events().encode(value)) }
+  private fun <T : Any> response(value: T) = HttpForm.create(value.javaClass).response(value)
 
   @Test
-  fun aPrivateOrTransientPropertyIsNamed() {
-    assertNames(HttpForm.create(Account::class.java).service().warnings(), "Account.hash", "Account.session")
-    assertNames(masksIn(Masked("4111222233334444")), "Masked.card")
+  fun aPrivatePropertyIsShownOnlyThroughAGetter() {
+    assertEquals("{'name':'ann'}", response(Account("ann", "h", Token("t"))))
+    assertEquals("{'card':'****4444'}", response(Masked("4111222233334444")))
+  }
+
+  @Test
+  fun theTransientOfKotlinxIsAnError() {
+    assertNames(refusal { HttpForm.create(Session::class.java) }, "Session.id")
   }
 
   @Test
@@ -52,8 +60,27 @@ class KotlinWarningsTest {
 
   @Test
   fun ordinaryPropertiesHideNothing() {
-    assertNames(HttpForm.create(Ordinary::class.java).service().warnings())
-    assertNames(masksIn(Ordinary(true, "1", 2u, 3, Token("a"), listOf(Token("b")), 4.seconds, 5.seconds, "a" to 1)))
+    assertEquals("{'isPaid':true,'isbn':'1','count':4294967295,'open':3,'token':'a','tokens':[{'text':'b'}]," +
+      "'stay':'PT4S','pause':{'rawValue':'PT5S'},'pair':{'first':'a','second':1}}",
+      response(Ordinary(true, "1", UInt.MAX_VALUE, 3, Token("a"), listOf(Token("b")), 4.seconds, 5.seconds, "a" to 1)))
+  }
+
+  class Email private constructor(val address: String)
+
+  class Allowed @JsonCreator private constructor(val address: String)
+
+  class Bean {
+    var nights = 0
+  }
+
+  data class Order(val email: Email, val allowed: Allowed, val bean: Bean, private val token: Token,
+                   var note: String) : Command<Unit>
+
+  @Test
+  fun aBodyBypassesNeitherAPrivateConstructorNorASetter() {
+    val service = Service.create("a", HttpForm.State::class.java).command(Order::class.java) { _, _, _ -> }
+
+    assertNames(refusal { service.newMachine() }, "private constructor of ${Email::class.java.name}", "Bean.nights")
   }
 
   data class Book(@field:Min(1) val nights: Int, @get:Min(1) val beds: Int, @param:Min(1) val guests: Int,
@@ -63,8 +90,8 @@ class KotlinWarningsTest {
   fun aConstraintOnAParameterIsNamedEvenWithAValidator() {
     val service = Service.create("a", HttpForm.State::class.java).command(Book::class.java) { _, _, _ -> }
 
-    assertNames(service.warnings(), "Book.nights", "Book.beds", "Book.guests")
-    assertNames(service.validator { }.warnings(), "Book.guests")
+    assertNames(refusal { service.newMachine() }, "Book.nights", "Book.beds", "Book.guests")
+    assertNames(refusal { service.validator { }.newMachine() }, "Book.guests")
   }
 
   data class Prefs(val language: String)
@@ -81,9 +108,28 @@ class KotlinWarningsTest {
 
   @Test
   fun aCellWhoseInitialValueContradictsItsTypeIsNamed() {
-    assertNames(Service.create("a", Contradictions::class.java).warnings(), "Contradictions.holder has a nullable",
-      "Contradictions.prefs starts as null", "Nested.note", "Room.price")
-    assertNames(Service.create("a", Consistent::class.java).warnings())
+    assertNames(refusal { Service.create("a", Contradictions::class.java).newMachine() },
+      "Contradictions.holder has a nullable", "Contradictions.prefs starts as null", "Nested.note", "Room.price")
+    Service.create("a", Consistent::class.java).newMachine()
+  }
+
+  class Target(val text: String)
+
+  data class Hook(val target: Target, val retries: Int = 3)
+
+  data class Hooks(val all: MutableList<Hook>)
+
+  @Test
+  fun noFailureOfACodecForAMadeUpValueFailsTheStart() {
+    for (thrown in listOf(java.io.IOException(), NotImplementedError(), StackOverflowError(), Throwable())) {
+      val parserThrows = ValueCodec.create(Target::class.java, Target::text) { throw thrown }
+      val formatThrows = ValueCodec.create(Target::class.java, { throw thrown }, ::Target)
+      for (codec in listOf(parserThrows, formatThrows)) {
+        val service = Service.create("a", Hooks::class.java, Void::class.java, codec)
+
+        assertEquals(listOf<Hook>(), Replica(service).restore(Replica(service).snapshot()).state().all)
+      }
+    }
   }
 
   @JvmInline

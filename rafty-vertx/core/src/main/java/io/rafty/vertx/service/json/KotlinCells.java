@@ -7,18 +7,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds the cells of a Kotlin state whose initial value contradicts their nullability. */
-public final class CellWarnings {
+public final class KotlinCells {
 
-  private CellWarnings() {
+  private KotlinCells() {
   }
 
   /**
    * Checks the cells that the library creates: those of a new state, and those that {@code @Since} adds to old data. A
    * handler gives each other cell its initial value.
    */
-  public static List<String> of(TypeSerializer state, Predicate<TypeSerializer> isCell) {
-    Stream<Part> added = ReachedObject.fieldsWithin(state, (field, rules) -> false).stream()
-      .filter(field -> field.since() > 0);
+  public static List<String> contradictions(TypeSerializer state, Predicate<TypeSerializer> isCell) {
+    Stream<Part> added = ReachedObject.fieldsWithin(state).stream().filter(field -> field.since() > 0);
     return Stream.concat(fieldsOfNewState(state), added).distinct().filter(field -> isCell.test(field.serializer()))
       .flatMap(cell -> ofCell(cell).stream()).toList();
   }
@@ -40,9 +39,9 @@ public final class CellWarnings {
     Object initial = content.empty();
     if (initial != null && cell.nullability().startsWith("" + FieldFacts.NOT_NULL + FieldFacts.NULLABLE)) {
       return Optional.of("the cell " + cell.fullName() + " has a nullable type, but starts as "
-        + Json.encodeText(content, initial, TypeSerializer.Rules.LENIENT) + " instead of null. A Cell<Optional<T>>"
-        + " starts without a value: if the service already has data, add that as a new field. To accept the initial"
-        + " value, declare it as the default, with Cell.of");
+        + Json.encodeText(content, initial, TypeSerializer.Rules.LENIENT) + " instead of null. Declare that"
+        + " value as its default, with Cell.of. In a service that has data, never change the initial value, but add a"
+        + " new Cell<Optional<T>>, which starts without a value");
     } else if (initial == null && cell.nullability().startsWith("" + FieldFacts.NOT_NULL + FieldFacts.NOT_NULL)) {
       return Optional.of("the cell " + cell.fullName() + " starts as null, but its type is not nullable. Declare it as"
         + " Cell<T?> or Cell<Optional<T>>");
