@@ -109,13 +109,15 @@ class RandomClassesTest {
         inherited.append(onGetter + " default " + type.name + " get" + property + "() { return " + type.mask + "; } ");
       } else if (accessor == 6 && !isRecord) {
         hasFluentAccessor = true;
-        members.append(getter(onGetter + " public", field, field, type));
+        members.append(onGetter + " public " + type.name + " " + field + "() { return " + field + "; } ");
       }
       if (!isRecord && random.nextBoolean()) {
         members.append("public void set" + property + "(" + type.name + " value) { " + field + " = value; } ");
       }
     }
-    String onClass = random.nextInt(8) > 0 ? "" : "@JsonIgnoreProperties(\"token\") ";
+    // the list hides a renamed field by its Java name too, which it does not in Jackson
+    boolean renames = ("" + components + members + inherited).contains("renamed");
+    String onClass = renames || random.nextInt(8) > 0 ? "" : "@JsonIgnoreProperties(\"token\") ";
     return new Sample("interface Top { " + inherited + "} " + onClass
       + (isRecord ? "record Sample(" + String.join(", ", components) + ")" : "final class Sample")
       + " implements Top { " + members + "}", "{" + String.join(",", json) + "}", hasFluentAccessor);

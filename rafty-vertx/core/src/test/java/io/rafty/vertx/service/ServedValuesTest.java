@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
@@ -206,6 +207,7 @@ class ServedValuesTest {
   }
 
   @Test
+  @ExpectSevere("a route has failed with status 500")
   void noBodyBypassesASetterEvenIfAControllerIsDeclared() {
     Service<State, Masked> code = service.suppressValidationWarnings().command(Bean.class, (state, bean, step) -> null);
     start(code, (node, context) -> node.serveBody(context, Bean.class));

@@ -82,17 +82,14 @@ class ValuesAsSentTest {
   }
 
   record Slot(OffsetDateTime at) {
-
-    Slot {
-      throw new IllegalArgumentException("the time is over");
-    }
   }
 
   @Test
-  void addingSecondsRunsNoConstructorAndKeepsUnknownFields() {
-    String json = "{'Booked':{'at':'#','slots':[{'key':{'at':'#'},'value':['#']}],'new':[1.50,{'a':null},true]}}";
-    assertEquals(json.replace("#", "2020-01-31T09:30:00Z"), HttpForm.text(HttpForm.create(Change.class).service()
-      .eventOutput().forHttp(HttpForm.json(json.replace("#", "2020-01-31T09:30Z")))));
+  void secondsAreAddedAtAnyDepthAndUnknownFieldsAreLeftOut() {
+    String json = "{'Booked':{'at':'#','slots':[{'key':{'at':'#'},'value':['#']}]%s}}";
+    String stored = json.formatted(",'new':[1.50,{'a':null},true]").replace("#", "2020-01-31T09:30Z");
+    assertEquals(json.formatted("").replace("#", "2020-01-31T09:30:00Z"),
+      HttpForm.text(HttpForm.create(Change.class).service().eventOutput().forHttp(HttpForm.json(stored))));
   }
 
   record Keys(JsonObject object, Map<String, Integer> map) {

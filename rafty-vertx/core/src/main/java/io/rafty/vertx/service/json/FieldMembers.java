@@ -8,6 +8,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
@@ -51,9 +52,15 @@ final class FieldMembers {
   /** A method such as {@code isPaid()} counts as an accessor of {@code paid} only if that is a boolean. */
   private boolean isAccessor(Method method) {
     boolean isBoolean = field.getType() == boolean.class || field.getType() == Boolean.class;
-    return (Modifier.isPublic(method.getModifiers()) || hasJsonProperty(method))
+    return (Modifier.isPublic(method.getModifiers()) || hasJsonProperty(method) || isDeclaredReadable())
       && !Modifier.isStatic(method.getModifiers()) && !method.isBridge() && method.getReturnType() != void.class
       && (isBoolean || !method.getName().equalsIgnoreCase("is" + field.getName())) && method.trySetAccessible();
+  }
+
+  /** Jackson calls even a private getter if the field's {@code @JsonProperty} explicitly allows reading. */
+  private boolean isDeclaredReadable() {
+    return JacksonAnnotation.among(field.getAnnotations()).stream()
+      .anyMatch(each -> each.is("JsonProperty") && List.of("READ_ONLY", "READ_WRITE").contains(each.text("access")));
   }
 
   private boolean hasNoPrefix(Method accessor) {
