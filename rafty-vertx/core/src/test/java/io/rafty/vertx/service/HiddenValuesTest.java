@@ -215,6 +215,25 @@ class HiddenValuesTest {
     }
   }
 
+  interface Identified<T> {
+    @JsonProperty
+    T id();
+  }
+
+  static final class Ticket implements Identified<String> {
+    private String id = "7";
+
+    @Override
+    public String id() {
+      return "#" + id;
+    }
+  }
+
+  @Test
+  void anAccessorInheritsItsAnnotation() {
+    assertEquals("{'id':'#7'}", response(new Ticket()));
+  }
+
   @Test
   void anAccessorBelongsToOneField() {
     assertEquals("{'userName':'shown'}", response(new Namesakes()));

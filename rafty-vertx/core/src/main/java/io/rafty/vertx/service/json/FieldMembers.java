@@ -45,7 +45,7 @@ final class FieldMembers {
    */
   Optional<Method> accessor() {
     return places().getters(field).filter(this::isAccessor)
-      .min(Comparator.comparing((Method method) -> !hasJsonProperty(method))
+      .min(Comparator.comparing((Method method) -> !isAnnotated(method))
         .thenComparing(method -> !method.getName().startsWith("get")).thenComparing(this::hasNoPrefix));
   }
 
@@ -69,8 +69,12 @@ final class FieldMembers {
 
   /** True for an accessor such as {@code card()} outside a record, which Jackson ignores unless it is annotated. */
   boolean isUnknownToJackson(Method accessor) {
-    return !layout.type().isRecord() && hasNoPrefix(accessor)
-      && places().getters(field).noneMatch(FieldMembers::hasJsonProperty);
+    return !layout.type().isRecord() && hasNoPrefix(accessor) && !isAnnotated(accessor);
+  }
+
+  /** True if the accessor has {@code @JsonProperty}, or overrides a method that has it. */
+  private boolean isAnnotated(Method accessor) {
+    return places().getters(field).anyMatch(each -> each.getName().equals(accessor.getName()) && hasJsonProperty(each));
   }
 
   private static boolean hasJsonProperty(AnnotatedElement element) {
