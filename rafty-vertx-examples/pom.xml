@@ -134,6 +134,7 @@
                 <source>starter/src/test/java</source>
                 <!-- for the conformance tests: Maven cannot resolve their test jar for "compile exec:java" -->
                 <source>../rafty-vertx/core/src/fixtures/java</source>
+                <source>../rafty-vertx/ops/src/fixtures/java</source>
               </sources>
             </configuration>
           </execution>

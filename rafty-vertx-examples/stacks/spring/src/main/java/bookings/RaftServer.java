@@ -2,6 +2,8 @@ package bookings;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.http.Routes;
+import io.rafty.vertx.page.ClusterPage;
 import io.vertx.core.Vertx;
 
 /** Runs the node for as long as the Spring context lives, and ends the process if the node fails. */
@@ -14,6 +16,10 @@ final class RaftServer implements AutoCloseable {
   private final RaftNode node;
 
   RaftServer(RaftVerticle raft) {
+    raft.routes((operators, started) -> {
+      ClusterPage.create(vertx, started).operators(any -> true).mount(operators, "/cluster");
+      Routes.page(operators, "/").handler(http -> http.redirect("cluster/"));
+    });
     try {
       vertx.deployVerticle(raft).await();
     } catch (Throwable failure) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * A change of the members of a cluster, in one step. Adding a server that is already a member, or removing one that is
- * not, changes nothing, so the same change can be requested again.
+ * not, changes nothing, so the same change can be requested again. Adding a member at another address is rejected.
  *
  * @param add    addresses by id, of servers that will become voters
  * @param remove ids of servers that will leave

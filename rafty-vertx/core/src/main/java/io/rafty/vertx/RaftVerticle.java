@@ -2,6 +2,7 @@ package io.rafty.vertx;
 
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.report.PageAddresses;
 import io.rafty.vertx.server.EmbeddedNodeHost;
 import io.rafty.vertx.server.NodeFactory;
 import io.rafty.vertx.server.NodeFactory.Part;
@@ -266,6 +267,10 @@ public final class RaftVerticle extends VerticleBase {
     routers.guard(bound, resources.security(), authentication);
     if (servesClients) {
       own.mountClients(routers.clients());
+    }
+    // the second router of an application may be on any port
+    if (bound.getSecurity().isClientPortOwn() || applicationRouters.filter(Routers::areApart).isEmpty()) {
+      new PageAddresses(bound, host().clientPort(), made::servesPageAt).attachTo(routers.clients());
     }
     routes.accept(routers.clients(), made);
     resources.serve().accept(made);

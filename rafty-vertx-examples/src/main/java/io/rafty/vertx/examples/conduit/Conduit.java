@@ -4,7 +4,9 @@ import io.rafty.vertx.RaftEnvironment;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.health.RaftMonitoring;
+import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.input.Settings;
+import io.rafty.vertx.page.ClusterPage;
 import io.rafty.vertx.service.ServiceNode;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -37,7 +39,11 @@ public final class Conduit {
 
     Router web = Router.router(vertx);
     RaftVerticle raft = RaftVerticle.create(environment.options(), Blog.SERVICE.newMachine())
-      .routes((operators, node) -> RaftMonitoring.mount(vertx, node, web, operators));
+      .routes((operators, node) -> {
+        RaftMonitoring.mount(vertx, node, web, operators);
+        ClusterPage.create(vertx, node).operators(any -> true).mount(operators, "/cluster");
+        Routes.page(operators, "/").handler(http -> http.redirect("cluster/"));
+      });
     vertx.deployVerticle(raft).await();
 
     ServiceNode<Void> blog = Blog.SERVICE.on(raft.node()).withErrorBody(ErrorBodies::of);

@@ -41,12 +41,14 @@ class ConduitTest {
   private final Vertx vertx = Vertx.vertx();
   private final WebClient client = WebClient.create(vertx);
   private int port;
+  private int raftPort;
   private Path data;
 
   @BeforeAll
   void start(@TempDir Path folder) throws IOException {
     List<Integer> ports = FreePorts.take(2);
     port = ports.get(0);
+    raftPort = ports.get(1);
     data = folder;
     RaftNode node = Conduit.start(vertx, Map.of("RAFTY_ID", "a", "RAFTY_DATA", folder.toString(), "RAFTY_WEB_PORT",
       String.valueOf(port), "RAFTY_PORT", String.valueOf(ports.get(1)), "CONDUIT_SECRET", "s".repeat(32)), 10);
@@ -98,6 +100,12 @@ class ConduitTest {
   private JsonObject publish(String token, String key, String more) {
     return json(201, "article",
       send("POST /api/articles", token, key, "{'article':{'title':'T','description':'d','body':'b'" + more + "}}"));
+  }
+
+  @Test
+  void onlyTheRaftPortHasTheClusterPage() {
+    assertTrue(client.get(raftPort, HOST, "/").send().await().bodyAsString().contains("Busiest handlers"));
+    assertEquals(404, client.get(port, HOST, "/cluster/").send().await().statusCode());
   }
 
   @Test

@@ -40,7 +40,7 @@ public final class EmbeddedNodeHost implements NodeHost {
   public EmbeddedNodeHost(RaftOptions options, Routers application) {
     this.options = options;
     this.application = application;
-    this.oneRouter = application.peers().equals(application.clients());
+    this.oneRouter = !application.areApart();
   }
 
   @Override

@@ -37,6 +37,10 @@ public record Routers(Router peers, Router clients) {
     return new Routers(router(vertx), router(vertx));
   }
 
+  public boolean areApart() {
+    return !peers.equals(clients);
+  }
+
   /**
    * Mounts the checks for clients. Mount the routes for servers first: with one port for all, these checks would
    * otherwise reject servers.

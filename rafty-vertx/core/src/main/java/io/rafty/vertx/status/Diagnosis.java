@@ -101,6 +101,14 @@ public final class Diagnosis {
   }
 
   /**
+   * True if the reports may have been taken in the middle of a leadership transfer. They then contradict each other, so
+   * collect them again before you raise an alarm.
+   */
+  public boolean isChangingLeader() {
+    return verdict.isChangingLeader();
+  }
+
+  /**
    * {@link ClusterStatus#toJson()} with {@code attention}, {@code settled}, {@code steady}, {@code situation},
    * {@code action}, {@code title}, and {@code about} if the next step concerns a particular server. Each server also
    * has {@code action} and {@code findings}. The manual's page Monitoring describes these fields.

@@ -18,6 +18,7 @@ enum OperatorAdvice {
   AWAIT_LOST_ENTRIES("wait"),
   AWAIT_CATCH_UP("wait"),
   AWAIT_PHASE("wait"),
+  AWAIT_LEADER("wait"),
   CHECK_LINK_TO_LEADER("check-network"),
   CHECK_REACHABILITY("check-network"),
   CHECK_SILENT("check-network"),

@@ -14,6 +14,9 @@ record OperatorAdviceSelector(Survey survey) {
     if (survey.starting(id)) {
       return whileCatchingUp(id);
     }
+    if (survey.isJustAdded(id)) {
+      return OperatorAdvice.AWAIT_JOIN;
+    }
     if ((survey.down(id) || survey.empty(id)) && !survey.canChangeMembers() && survey.anyForeign()) {
       return OperatorAdvice.LEAVE_AS_IT_IS;
     }
@@ -31,7 +34,7 @@ record OperatorAdviceSelector(Survey survey) {
         : forFindings(id);
       case REMOVED -> OperatorAdvice.STOP_REMOVED;
       case BEHIND -> survey.setBack(id) ? OperatorAdvice.AWAIT_LOST_ENTRIES : whileCatchingUp(id);
-      case CUT_OFF -> OperatorAdvice.CHECK_LINK_TO_LEADER;
+      case CUT_OFF -> survey.isAwaitedByLeader(id) ? OperatorAdvice.AWAIT_LEADER : OperatorAdvice.CHECK_LINK_TO_LEADER;
       case UNREACHABLE -> OperatorAdvice.CHECK_REACHABILITY;
       case SILENT -> OperatorAdvice.CHECK_SILENT;
       case EMPTY -> ifMembersCanChange(OperatorAdvice.AWAIT_JOIN, OperatorAdvice.RESTART_WITH_DATA);

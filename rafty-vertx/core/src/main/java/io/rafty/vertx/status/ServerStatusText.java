@@ -17,8 +17,13 @@ record ServerStatusText(Survey survey, String id) {
     Condition condition = survey.condition(id);
     boolean repaired = survey.reported(id, HealthConditionKind.REPAIRED).isPresent();
     boolean replica = survey.isReadReplica(id);
-    if (survey.starting(id) || new OperatorAdviceSelector(survey).advise(id) == OperatorAdvice.AWAIT_PHASE) {
+    OperatorAdvice advice = new OperatorAdviceSelector(survey).advise(id);
+    if (survey.starting(id) || advice == OperatorAdvice.AWAIT_PHASE) {
       return id + " " + phase().summary + (survey.isPreparing(id) ? "" : ", but reports no progress");
+    } else if (advice == OperatorAdvice.AWAIT_JOIN) {
+      return id + " is joining, and has no data yet";
+    } else if (advice == OperatorAdvice.AWAIT_LEADER) {
+      return id + " is running, and the leader has not heard from it yet";
     }
     return id + (survey.showsDamage(id) ? " has damaged files" : switch (condition) {
       case WELL -> survey.certificateExpired(id) ? " has a certificate that has expired"
@@ -32,6 +37,7 @@ record ServerStatusText(Survey survey, String id) {
       case REMOVED -> " was removed from the cluster";
       case LEADERLESS -> " is running, but no leader responds";
       case BEHIND -> survey.setBack(id) ? " has lost entries that it had stored, and is getting them again"
+        : survey.running(id).filter(Report::hasJustStarted).isPresent() ? " has just started, and is catching up"
         : " is behind";
       case CUT_OFF -> " is running, but the leader gets no response from it";
       case UNREACHABLE -> " does not respond to " + survey.own().id() + ", but the leader has not lost contact with it";
@@ -95,6 +101,7 @@ record ServerStatusText(Survey survey, String id) {
       case AWAIT_LOST_ENTRIES -> "Do not stop any server until %s has caught up. Find out whether it has an old copy of"
         + " its data folder, or a disk that loses synced data.";
       case AWAIT_CATCH_UP -> "If %s does not catch up, check its disk, CPU and network.";
+      case AWAIT_LEADER -> "Wait until the leader has reached %s.";
       case CHECK_LINK_TO_LEADER -> "If this persists, check the network and the keys between %s and the leader.";
       case CHECK_REACHABILITY -> "Check that %s runs, and that every server can reach it.";
       case CHECK_SILENT -> "If this persists, check that %s runs, and check its network and keys.";

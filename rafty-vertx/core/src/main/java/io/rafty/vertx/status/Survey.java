@@ -209,6 +209,18 @@ final class Survey {
     return running(id).isEmpty() && !down(id);
   }
 
+  /** True if the leader has added the server, and the asking server has not learned that yet. */
+  boolean isJustAdded(String id) {
+    return own.configuration().member(id).isEmpty() && !configuration.isVoter(id) && !reports.containsKey(id)
+      && !errors.containsKey(id);
+  }
+
+  /** True if the leader has neither heard from a server nor lost it, as right after its election. */
+  boolean isAwaitedByLeader(String id) {
+    return !heard(id) && leader.filter(report -> report.conditions()
+      .noneMatch(each -> each.is(HealthConditionKind.FOLLOWER_LOST) && each.subject().equals(id))).isPresent();
+  }
+
   boolean down(String id) {
     return reports.containsKey(id) ? !reports.get(id).running()
       : missing.get(id) == MissingReportCause.Cause.DOWN;
@@ -269,6 +281,10 @@ final class Survey {
 
   /** The note names failing peers only while the server has no leader. */
   String shownDetail(String id) {
+    if (empty(id)) {
+      // its rejection only says that it belongs to no cluster
+      return "";
+    }
     Stream<String> failingPeers = running(id).filter(report -> !report.leader().isEmpty()).stream()
       .flatMap(Report::conditions).filter(each -> each.is(HealthConditionKind.PEER_FAILING))
       .map(ServerHealthFinding::detail);

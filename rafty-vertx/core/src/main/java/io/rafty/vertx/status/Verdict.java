@@ -88,7 +88,7 @@ final class Verdict {
   }
 
   String action() {
-    return outcome.advised.map(id -> advice(id).action)
+    return isTakingOver() ? OperatorAdvice.AWAIT_LEADER.action : outcome.advised.map(id -> advice(id).action)
       .orElse(outcome.situation.isRoutine() && margin <= 0 && joining().isPresent() ? OperatorAdvice.AWAIT_JOIN.action
         : outcome.situation.action);
   }
@@ -120,13 +120,22 @@ final class Verdict {
   /** True if all voters run, and their reports may have been taken in the middle of a handover. */
   boolean isChangingLeader() {
     return voters.stream().allMatch(id -> survey.running(id).isPresent())
-      && (outcome.situation == ClusterHealthAssessment.ELECTING || survey.leader().filter(Report::isNewLeader)
-        .isPresent());
+      && (outcome.situation == ClusterHealthAssessment.ELECTING || advice.containsValue(OperatorAdvice.AWAIT_LEADER)
+        || survey.leader().filter(Report::isNewLeader).isPresent());
+  }
+
+  /** True if the only thing missing is that a new leader commits its first entry. */
+  boolean isTakingOver() {
+    return survey.leader().filter(leader -> leader.isNewLeader() && !survey.machineFailed(leader.id())).isPresent()
+      && (outcome.situation == ClusterHealthAssessment.LEADER_SLOW && outcome.advised.isEmpty()
+        || outcome.situation == ClusterHealthAssessment.TOO_FEW_CAN_STORE && Quorum.of(configuration,
+          counts.or(id -> advice(id) == OperatorAdvice.AWAIT_LEADER && survey.stores(id))));
   }
 
   private Outcome judge() {
     if (!survey.own().running()) {
-      return advising(survey.starting(self) ? ClusterHealthAssessment.SELF_STARTING
+      // its start may have ended while it was asking
+      return advising(survey.starting(self) || survey.running(self).isPresent() ? ClusterHealthAssessment.SELF_STARTING
         : ClusterHealthAssessment.SELF_NOT_RUNNING, List.of(self));
     } else if (survey.reported(self, HealthConditionKind.FOUNDED_SECOND_CLUSTER).isPresent()) {
       return about(ClusterHealthAssessment.SELF_IS_SECOND_CLUSTER);

@@ -24,6 +24,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.ext.web.Router;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -102,7 +103,39 @@ class HeldBackTest {
   }
 
   private Peer peer() {
-    return reached(HttpPeers.create(world.vertx, world.options).connect(proxy(world.router(node))));
+    Peer peer = reached(HttpPeers.create(world.vertx, world.options).connect(proxy(world.router(node))));
+    until("the proxy is reported", () -> await(peer.requestVote(HttpWorld.vote(1)).otherwiseEmpty()
+      .map(any -> !reasons.isEmpty() && reason().contains("a proxy is buffering"))));
+    return peer;
+  }
+
+  @Test
+  void aServerThatAnswersEverythingLateIsNotTakenForAProxy() {
+    Handler<HttpServerRequest> routes = world.router(node);
+    List<HttpServerRequest> waiting = new ArrayList<>();
+    AtomicInteger givenUp = new AtomicInteger();
+    // the server gets to its batches only when the client has given up a stream
+    String address = HttpWorld.address(world.serve(request -> {
+      request.pause();
+      if (request.path().endsWith("/batch")) {
+        waiting.add(request);
+        return;
+      }
+      request.resume().connection().closeHandler(closed -> {
+        givenUp.incrementAndGet();
+        List<HttpServerRequest> due = List.copyOf(waiting);
+        waiting.clear();
+        due.forEach(batch -> routes.handle(batch.resume()));
+      });
+    }).actualPort());
+    Peer peer = HttpPeers.create(world.vertx, world.options).connect(address);
+    peer.onFailing(reasons::add);
+    List<Future<?>> votes = new ArrayList<>();
+    until("several streams have timed out, and a batch is answered", () -> {
+      votes.add(peer.requestVote(HttpWorld.vote(1)));
+      return givenUp.get() >= 4 && votes.stream().anyMatch(Future::succeeded);
+    });
+    assertEquals(List.of(), reasons.stream().filter(reason -> reason.contains("proxy")).toList());
   }
 
   @Test

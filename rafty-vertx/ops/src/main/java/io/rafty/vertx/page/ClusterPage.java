@@ -6,6 +6,7 @@ import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Statuses;
 import io.rafty.vertx.node.loop.HostedJobs;
+import io.rafty.vertx.report.PageAddresses;
 import io.rafty.vertx.safecalls.CoalescedCall;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -15,6 +16,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -100,8 +102,9 @@ public final class ClusterPage {
 
   /**
    * Sets the addresses of this page on the other servers, for the links that viewers see when this server is gone:
-   * {@code host:port/path/}, without {@code https://}. By default, this is the address of the member with the path at
-   * which this page is mounted.
+   * {@code host:port/path/}, without {@code https://}. By default, each server reports the address of its page if that
+   * is on the node's router. There are then no links for a page on another router, or for a viewer who comes through a
+   * tunnel or a proxy.
    */
   public ClusterPage pages(Function<Member, String> addresses) {
     pages = Optional.of(addresses);
@@ -109,8 +112,9 @@ public final class ClusterPage {
   }
 
   /**
-   * Sets how many viewers this server accepts at a time, {@value #DEFAULT_MAX_VIEWERS} by default. Others get status
-   * 503, and their page polls every few seconds instead.
+   * Sets how many streams of {@code /events} this server accepts at a time, {@value #DEFAULT_MAX_VIEWERS} by default.
+   * Others get status 503. The page itself polls {@code /state}, because a browser has only six connections to a
+   * server for all its tabs.
    *
    * @throws IllegalArgumentException if it is negative
    */
@@ -134,8 +138,10 @@ public final class ClusterPage {
       throw new IllegalStateException("this page is mounted already: create another one");
     }
     Router routes = new PageFile(vertx, "cluster.html").mount(router, path, PageActions.PATHS);
-    poller = Optional.of(new ClusterPoller(vertx, node, pages.orElse(member -> member.address() + path + "/"), interval,
-      maxViewers));
+    Optional<PageAddresses> addresses = PageAddresses.of(router);
+    addresses.ifPresent(known -> known.announce(path));
+    PageLinks links = new PageLinks(pages, addresses.map(known -> known.ofPeers(path)).orElse(Map.of()));
+    poller = Optional.of(new ClusterPoller(vertx, node, links, interval, maxViewers));
     Routes.reading(routes, "/state").handler(this::state);
     routes.get("/events").handler(this::events);
     CoalescedCall<JsonObject> jobs = new CoalescedCall<>(() -> HostedJobs.of(node).map(HostedJobs::list)

@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +35,8 @@ final class ClusterPoller {
   private static final long SOON_MILLIS = 40;
   /** An open question voids the previous answer after this time, however long the election timeout is. */
   private static final long OVERDUE_MILLIS = 2000;
+  /** Reports from the middle of a handover contradict each other. Viewers keep the previous view for up to this long. */
+  private static final long HANDOVER_MILLIS = 2500;
 
   /** The last report of a member, and when it came. Its events still matter when the member is gone. */
   private record LastReport(JsonObject report, long at) {
@@ -45,7 +46,7 @@ final class ClusterPoller {
   private final Vertx vertx;
   private final Context context;
   private final RaftNode node;
-  private final Function<Member, String> pages;
+  private final PageLinks links;
   private final long interval;
   private final int maxViewers;
   private final Set<EventStream> viewers = new HashSet<>();
@@ -56,14 +57,16 @@ final class ClusterPoller {
   private OptionalLong timer = OptionalLong.empty();
   private boolean pollingSoon;
   private int idle;
+  /** When the reports last came from outside a change of the leader. */
+  private long calmAt;
   private Optional<JsonObject> latest = Optional.empty();
 
-  ClusterPoller(Vertx vertx, RaftNode node, Function<Member, String> pages, long interval, int maxViewers) {
+  ClusterPoller(Vertx vertx, RaftNode node, PageLinks links, long interval, int maxViewers) {
     this.vertx = vertx;
     this.context = vertx.getOrCreateContext();
     this.env = Env.of(vertx);
     this.node = node;
-    this.pages = pages;
+    this.links = links;
     this.interval = interval;
     this.maxViewers = maxViewers;
     node.onEvent(event -> context.runOnContext(hop -> pollSoon()));
@@ -179,7 +182,15 @@ final class ClusterPoller {
     reports.keySet().retainAll(members());
     answers.keySet().retainAll(members());
     Diagnosis diagnosis = Diagnosis.of(node.state(), answers);
+    calmAt = diagnosis.isChangingLeader() ? calmAt : now;
+    boolean awaitsHandover = diagnosis.isChangingLeader() && latest.isPresent() && now - calmAt < HANDOVER_MILLIS;
+    // a new member that has not been asked yet would look silent
+    if (awaitsHandover || !answers.keySet().containsAll(members())) {
+      pollSoon();
+      return;
+    }
     JsonObject view = diagnosis.toJson().put("now", now);
+    links.addTo(view, node.state());
     List<ServerStatus> servers = diagnosis.status().servers();
     for (int i = 0; i < servers.size(); i++) {
       addForPage(view.getJsonArray("servers").getJsonObject(i), servers.get(i).member(), now);
@@ -193,10 +204,10 @@ final class ClusterPoller {
   }
 
   private void addForPage(JsonObject json, Member member, long now) {
+    Optional<LastReport> known = Optional.ofNullable(reports.get(member.id()));
     json.put("self", member.id().equals(node.state().id()))
-      .put("page", member.address().isEmpty() ? "" : pages.apply(member));
-    Optional.ofNullable(reports.get(member.id()))
-      .ifPresent(last -> json.put("report", last.report()).put("ago", now - last.at()));
+      .put("page", links.of(member, known.map(LastReport::report)));
+    known.ifPresent(last -> json.put("report", last.report()).put("ago", now - last.at()));
   }
 
   /** A server-sent event. The JSON has no line breaks, which would end the event. */

@@ -1,12 +1,12 @@
 package io.rafty.vertx.page;
 
 import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.BrowserGate;
 import io.rafty.vertx.http.Statuses;
 import io.rafty.vertx.input.WrittenJson;
-import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -15,6 +15,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -32,10 +33,16 @@ final class PageActions {
 
   private final RaftNode node;
   private final Predicate<RoutingContext> allowed;
+  private final AtomicLong storedSnapshots = new AtomicLong();
 
   PageActions(RaftNode node, Predicate<RoutingContext> allowed) {
     this.node = node;
     this.allowed = allowed;
+    node.onEvent(event -> {
+      if (event instanceof RaftEvent.SnapshotStored) {
+        storedSnapshots.incrementAndGet();
+      }
+    });
   }
 
   void mount(Router router) {
@@ -47,7 +54,7 @@ final class PageActions {
       .map(configuration -> configuration.toJson()));
     operation(router, "/repair", body -> Future.succeededFuture(WrittenJson.ofBody(body, "{\"id\":\"2\"}", "id"))
       .compose(json -> node.repair(json.getString("id")).map(json)));
-    operation(router, "/snapshot", body -> node.snapshot().compose(PageActions::index));
+    operation(router, "/snapshot", body -> snapshot());
     router.post("/*").failureHandler(context -> Statuses.fail(context, context.failure() == null
       ? new HttpException(context.statusCode()) : context.failure()));
   }
@@ -84,8 +91,12 @@ final class PageActions {
     }
   }
 
-  private static Future<JsonObject> index(SnapshotStore.Reader reader) {
-    long index = reader.meta().lastIncludedIndex();
-    return reader.close().map(closed -> new JsonObject().put("index", index));
+  /** The node takes no snapshot if its newest one has everything. */
+  private Future<JsonObject> snapshot() {
+    long before = storedSnapshots.get();
+    return node.snapshot().compose(reader -> {
+      long index = reader.meta().lastIncludedIndex();
+      return reader.close().map(closed -> JsonObject.of("index", index, "taken", storedSnapshots.get() > before));
+    });
   }
 }

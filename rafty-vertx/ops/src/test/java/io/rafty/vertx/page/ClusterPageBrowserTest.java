@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
@@ -16,6 +16,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.Waiting;
 import io.rafty.vertx.divergence.CommandOutcomeChecksum;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
@@ -33,6 +34,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -189,7 +191,8 @@ class ClusterPageBrowserTest {
     assertEquals("solid", browser.evaluate("getComputedStyle(document.activeElement).outlineStyle"));
     browser.press("Enter", ENTER);
     browser.until("document.querySelector('#summary').innerText.startsWith('Server " + to + " leads')");
-    browser.until("document.querySelector('#said').innerText === 'Server " + to + " is now the leader.'");
+    browser.until("document.querySelector('" + card(to) + " .said').innerText === 'Server " + to
+      + " is now the leader.'");
     return to;
   }
 
@@ -217,7 +220,7 @@ class ClusterPageBrowserTest {
   /** Opens the page of a node that need not have any events. */
   private void show(RaftNode node) {
     Router router = Router.router(VERTX);
-    ClusterPage.create(VERTX, node).mount(router, "/raft/cluster");
+    ClusterPage.create(VERTX, node).operators(context -> true).mount(router, "/raft/cluster");
     int port = await(VERTX.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"))
       .actualPort();
     browser.open("http://127.0.0.1:" + port + "/raft/cluster");
@@ -305,12 +308,17 @@ class ClusterPageBrowserTest {
   }
 
   @Test
-  void thePageOfAServerThatIsStartingSaysToWait() {
+  void thePageOfAServerThatIsStartingSaysToWaitAndLinksToItsPeers() throws Exception {
     Promise<Long> opened = Promise.promise();
-    RaftNode node = RaftNode.create(VERTX, new RaftOptions().setNodeId("1").setAddress("1"), InMemoryLog.create(),
-      InMemorySnapshots.create(), new StateMachine() {
+    List<Integer> ports = FreePorts.take(2);
+    List<String> peers = ports.stream().map(port -> "127.0.0.1:" + port).toList();
+    Promise<Void> listening = Promise.promise();
+    Future<String> deployment = VERTX.deployVerticle(RaftVerticle.create(new RaftOptions().setNodeId("1")
+      .setHost("127.0.0.1").setPort(ports.get(0)).setPeers(peers).setMaxElectionTimeout(Waiting.HANGS / 100)
+      .setRequestTimeout(Waiting.HANGS), new StateMachine() {
         @Override
         public Future<Long> lastApplied() {
+          listening.tryComplete();
           return opened.future();
         }
 
@@ -318,18 +326,88 @@ class ClusterPageBrowserTest {
         public Future<Buffer> apply(long index, Buffer command) {
           return Future.succeededFuture(command);
         }
-      }, InProcessPeers.create());
-    Future<Void> start = node.start();
+      }).log(InMemoryLog.create()).routes((router, node) -> ClusterPage.create(VERTX, node).mount(router, "/cluster")));
     try {
-      show(node);
-      assertEquals("starting", browser.text(card("1") + " .badge"));
-      String verdict = browser.text(".verdict");
-      assertTrue(verdict.contains("1 is starting") && verdict.contains("Wait for 1"), verdict);
+      await(listening.future());
+      browser.open("http://" + peers.get(0) + "/cluster/");
+      browser.until("document.querySelector('" + card("1") + " .badge').innerText === 'starting'");
+      assertTrue(browser.text("#headline").contains("1 is starting"), browser.text("#headline"));
+      assertEquals("http://" + peers.get(1) + "/cluster/",
+        browser.evaluate("[...document.querySelectorAll('#lost a')].map(link => link.href).join()"));
       assertEquals(List.of(), browser.errors());
     } finally {
       opened.complete(0L);
-      await(start.eventually(node::stop));
+      await(deployment.compose(VERTX::undeploy));
     }
+  }
+
+  private static JsonObject hearing(String... ids) {
+    return JsonObject.of("followers",
+      new JsonArray(Stream.of(ids).map(id -> JsonObject.of("id", id, "alive", true)).toList()));
+  }
+
+  private static FakeNode healthyThree() {
+    return new FakeNode(FakeNode.voter("1"), FakeNode.voter("2"), FakeNode.voter("3"))
+      .reports("1", 9, hearing("2", "3")).reports("2", 9, new JsonObject()).reports("3", 9, new JsonObject());
+  }
+
+  private static JsonObject condition(String kind, String detail) {
+    return JsonObject.of("conditions", list(JsonObject.of("kind", kind, "detail", detail)));
+  }
+
+  private Object buttons(String id) {
+    return browser.evaluate("[...document.querySelectorAll('" + card(id) + " button')]"
+      + ".filter(each => each.checkVisibility()).map(each => each.innerText).join()");
+  }
+
+  @Test
+  void noActionIsOfferedThatCannotHelp() {
+    show(healthyThree().reports("1", 9, withResult("yes").mergeIn(hearing("2", "3")))
+      .reports("2", 9, withResult("yes")).reports("3", 9, withResult("no")).node());
+    assertEquals(List.of("Take snapshot,Remove", "Make leader,Remove", "Repair,Remove"),
+      Stream.of("1", "2", "3").map(this::buttons).toList());
+
+    show(healthyThree().reports("2", 9, JsonObject.of("failedAt", 7))
+      .reports("3", 9, JsonObject.of("failedAt", 7, "cure", "REPLACE")).node());
+    assertEquals(List.of("Remove", "Repair,Remove"), Stream.of("2", "3").map(this::buttons).toList());
+  }
+
+  @Test
+  void aNewLeaderAndAnEmptyServerAreNoAlarm() {
+    show(healthyThree().reports("1", 9, hearing().put("newLeader", true)).node());
+    assertEquals("Server 1 is taking over as the leader", browser.text("#headline"));
+    assertEquals(0, browser.evaluate("document.querySelectorAll('[data-tone=bad], [data-tone=warn]').length"));
+
+    show(healthyThree().fails("3", "this server belongs to cluster '', but the request is for cluster 'c'").node());
+    assertEquals("joining", browser.text(card("3") + " .badge"));
+    assertEquals("Server 3 is joining, and has no data yetWait for 3 to join. If it does not, check its peers.",
+      browser.evaluate("document.querySelector('" + card("3") + " .note').textContent"));
+  }
+
+  @Test
+  void theHeadlineSaysThatAFullQuotaRefusesWrites() {
+    show(healthyThree().reports("2", 9, condition("quota-full", "the state has reached its quota")).node());
+    assertEquals("Writes that add data are refused, because the quota is full. The cluster would survive the loss of"
+      + " 1 server", browser.text("#headline"));
+  }
+
+  @Test
+  void aServerWithoutAnAddressHasReadableTextAndAPageWithoutAnAddressNoLink() {
+    show(new FakeNode(new Member("1", "", MemberRole.VOTER), FakeNode.voter("2"), FakeNode.voter("3"))
+      .reports("1", 9, JsonObject.of("snapshotTrouble", "x", "state", new NodeState("1", Role.FOLLOWER, 7,
+        Optional.empty(), Optional.empty(), 9, 9, 9, 9, Configuration.NONE, true, "localhost:2: not connected")
+        .toJson())).node());
+    assertTrue(browser.text(card("1")).contains("localhost:2: not connected"), browser.text(card("1")));
+    assertTrue(browser.text("#headline").startsWith("Unknown"), browser.text("#headline"));
+    assertEquals(0, browser.evaluate("document.querySelectorAll('#lost a').length"));
+  }
+
+  @Test
+  void aLongIdDoesNotWidenThePage() throws Exception {
+    String id = "warehouse".repeat(20);
+    serve(new FakeNode(FakeNode.voter(id), FakeNode.voter("2")).reports(id, 9, JsonObject.of("events",
+      list(lost(id, "2", 1, 5)), "handlers", JsonObject.of("millis", 9, "busiest", list(handler("", id, 1, 0, 9))))));
+    browser.pictures("long", "phone");
   }
 
   record Counter(Cell<Integer> value) {

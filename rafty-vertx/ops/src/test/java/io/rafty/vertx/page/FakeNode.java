@@ -23,6 +23,7 @@ final class FakeNode {
 
   final AtomicInteger questions = new AtomicInteger();
   private final Map<String, JsonObject> reports = new ConcurrentHashMap<>();
+  private final Map<String, String> failures = new ConcurrentHashMap<>();
   private final List<Member> members;
   private final String own;
 
@@ -37,6 +38,13 @@ final class FakeNode {
     reports.put(id, new JsonObject().put("state", state(id, lastIndex).toJson()).put("followers", new JsonArray())
       .put("transfers", new JsonArray()).put("events", new JsonArray()).put("tail", new JsonArray())
       .put("diskStalled", false).put("snapshotTrouble", "").put("failedAt", 0).put("caughtUp", true).mergeIn(more));
+    return this;
+  }
+
+  /** The member sends no report, for that reason. */
+  FakeNode fails(String id, String why) {
+    reports.remove(id);
+    failures.put(id, why);
     return this;
   }
 
@@ -64,6 +72,7 @@ final class FakeNode {
   private Future<JsonObject> inspect(String id) {
     questions.incrementAndGet();
     return reports.containsKey(id) ? Future.succeededFuture(reports.get(id))
-      : Future.failedFuture(new RejectedException(Reason.NOT_CONFIRMED, "server '" + id + "' is silent"));
+      : Future.failedFuture(new RejectedException(Reason.NOT_CONFIRMED,
+        failures.getOrDefault(id, "server '" + id + "' is silent")));
   }
 }

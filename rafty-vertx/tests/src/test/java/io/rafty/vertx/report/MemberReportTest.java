@@ -39,7 +39,7 @@ class MemberReportTest {
      "backlog": {"nodeBytes": 1, "processBytes": 2, "limitBytes": 3, "reserveBytes": 4, "neededCommands": ["Pay"]},
      "keyDigests": {"nodeBytes": 1, "processBytes": 2, "limitBytes": 3, "reserveBytes": 3},
      "handlers": {"millis": 1, "busiest": [{"name": "Pay", "calls": 2}]},
-     "successors": ["c", "b"], "justStarted": true, "formatLevel": 2,
+     "successors": ["c", "b"], "justStarted": true, "formatLevel": 2, "page": "a:2/cluster/",
      "cure": "UPGRADE", "incompatibleCode": true, "failedAt": 6, "failedUpTo": 7,
      "lagging": ["b"], "setBack": ["c"], "otherClusters": [{"address": "d:1", "clusterId": "x", "led": true}],
      "disk": {"logBytes": 1, "freeBytes": 2, "totalBytes": 3, "lost": true, "snapshotBytes": 4},

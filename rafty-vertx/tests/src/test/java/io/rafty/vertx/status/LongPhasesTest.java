@@ -185,7 +185,7 @@ class LongPhasesTest {
   @Test
   void aMajorityThatIsStartingIsWaitedFor() {
     restart("b", "c");
-    assertOnlyWaitsUntilSettled("Stopped: 1 of 3 voters answers; waiting for b and c / Wait for");
+    assertOnlyWaitsUntilSettled("Stopped: 1 of 3 voters answers; waiting for b and c. Writes are refused / Wait for");
   }
 
   @Test
@@ -217,7 +217,8 @@ class LongPhasesTest {
     restart("b", "c");
     cluster.run(25_000);
     seen.add(statusAt("a"));
-    assertSeen("Stopped: 1 of 3 voters answers; waiting for b and c / On ., the Future of restore");
+    assertSeen("Stopped: 1 of 3 voters answers; waiting for b and c. Writes are refused"
+      + " / On ., the Future of restore");
     assertEquals("see-findings", seen.get(0).getString("action"));
   }
 
@@ -246,7 +247,7 @@ class LongPhasesTest {
     applyMicros = 100_000;
     restart("a", "b", "c");
     poll(List.of("a", "b", "c"), () -> statusAt("a").getBoolean("settled"));
-    assertSeen("leads, but commands are slow or stuck / Wait for ., which is replaying the log");
+    assertSeen("leads, and is replaying its log / Wait for ., which is replaying the log");
     seen.forEach(status -> assertTrue(List.of("", "wait").contains(status.getString("action")), () -> text(status)));
   }
 

@@ -117,8 +117,8 @@ class MistakesTest {
     servers.stop("c");
     servers.adjust(options -> options.setDataFolder(servers.data("spare").toString()));
     servers.start("b", List.of("a"));
-    String status = once("belongs to cluster", "a", "status", "--json").out();
-    assertTrue(status.contains("b is running without its data"), status);
+    String status = once("b is running without its data", "a", "status", "--json").out();
+    assertFalse(status.contains("belongs to cluster ''"), status);
     assertFalse(status.contains("network and keys"), status);
   }
 

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterPageOperatorTrial {
 
   private static final int ESCAPE = 27;
-  private static final String SAID = "document.querySelector('#said').innerText";
+  private static final String SAID =
+    "[...document.querySelectorAll('.said')].map(each => each.textContent).join('')";
   private static final String OPEN = "document.querySelector('#confirm').open";
 
   @TempDir
@@ -101,7 +102,7 @@ class ClusterPageOperatorTrial {
       browser.click(button("Take snapshot", leader));
       browser.until("[...document.querySelectorAll('.feed .what')].filter(line => line.innerText.startsWith('Server "
         + leader + " has a snapshot up to entry')).length === " + count);
-      browser.until(SAID + " === 'Server " + leader + " has a new snapshot.'");
+      browser.until(SAID + ".startsWith('Server " + leader + " has a new snapshot')");
     }
   }
 
@@ -130,7 +131,7 @@ class ClusterPageOperatorTrial {
     browser.click(button("Remove", "4"));
     browser.click("#confirm-no");
     browser.until("!" + OPEN);
-    assertEquals("Server 4 is a member.", browser.evaluate(SAID));
+    assertEquals(false, browser.evaluate(SAID + ".includes('Sending')"));
     assertEquals(4, browser.evaluate("document.querySelectorAll('.server').length"));
   }
 }

@@ -53,8 +53,8 @@ class ClusterPageStatesTrial {
     aDiskFills();
     servers.kill("b");
     servers.kill("c");
-    says("Stopped: 1 of 3 voters answers; start b or c", "a", "no leader");
-    shows("majority-lost", "Stopped: 1 of 3 voters answers; start b or c", "c", "disk full");
+    says("Stopped: 1 of 3 voters answers; start b or c. Writes are refused", "a", "no leader");
+    shows("majority-lost", "Stopped: 1 of 3 voters answers; start b or c. Writes are refused", "c", "disk full");
     servers.kill("a");
     shows("disconnected", "Unknown: no connection to server a", "a", "unknown");
     servers.launchOnDisk("a");
@@ -106,7 +106,8 @@ class ClusterPageStatesTrial {
   private void theOthersFallSilent() throws Exception {
     says(WELL, "d", "removed");
     assertEquals(0, shell("kill -STOP " + servers.pid("b") + " " + servers.pid("c")));
-    shows("cut-off", "Unknown: 1 of 3 voters answers; a may be cut off", "b", "no response");
+    shows("cut-off", "Unknown: 1 of 3 voters answers; a may be cut off. Writes to a are refused", "b",
+      "no response");
     assertEquals(0, shell("kill -CONT " + servers.pid("b") + " " + servers.pid("c")));
     browser.until("document.title === '" + WELL + "'");
   }

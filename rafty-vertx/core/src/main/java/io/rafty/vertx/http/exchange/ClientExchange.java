@@ -79,6 +79,10 @@ public final class ClientExchange {
   /** Learns what becomes of an exchange. */
   public interface Owner {
 
+    /** A stream has connected, and has sent its head. */
+    default void asked(ClientExchange stream) {
+    }
+
     /** The server has agreed to the exchange. */
     default void agreed(ClientExchange agreed) {
     }
@@ -199,6 +203,7 @@ public final class ClientExchange {
       request.send(body);
     } else {
       request.drainHandler(drained -> writeWaiting()).setChunked(true).writeHead();
+      owner.asked(this);
     }
   }
 

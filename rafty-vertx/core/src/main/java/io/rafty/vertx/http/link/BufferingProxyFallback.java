@@ -21,7 +21,9 @@ public final class BufferingProxyFallback {
     PASS,
     /** A batch got a response after a stream got none. That may be chance, if the server had only paused. */
     SUSPECTED,
-    /** The next stream got no response either. */
+    /** The next stream got no response either, so batches are used. The server may still only be short of CPU. */
+    UNANSWERED,
+    /** A stream got no response, although the server has answered several later batches meanwhile. */
     HELD_BACK
   }
 
@@ -32,6 +34,12 @@ public final class BufferingProxyFallback {
 
   /** While batches are in use, a stream is retried after this many connect timeouts. */
   private static final int STREAM_RETRY_TIMEOUTS = 10;
+
+  /**
+   * So many batches, one after the other, must overtake a stream before a proxy is blamed. A slow server answers in
+   * roughly the order of arrival.
+   */
+  private static final int OVERTAKING_BATCHES = 3;
 
   static final String HELD_BACK = "a proxy is buffering the streams between servers, so messages are sent as separate"
     + " HTTP requests, which is slower: in nginx, set 'proxy_http_version 1.1', 'proxy_request_buffering off',"
@@ -58,6 +66,8 @@ public final class BufferingProxyFallback {
   /** The number of consecutive failed batches. A proxy closes a connection now and then, which is not an outage. */
   private int failures;
   private Streams streams = Streams.PASS;
+  /** The number of empty batches that were sent and answered while the latest stream was waiting for its response. */
+  private int overtaken;
 
   /** {@code stream} keeps trying to open a stream, and enforces the timeouts of the batches. */
   BufferingProxyFallback(HttpExchangeFactory exchangeFactory, ReconnectingStream stream,
@@ -68,7 +78,7 @@ public final class BufferingProxyFallback {
   }
 
   boolean areInUse() {
-    return streams == Streams.HELD_BACK;
+    return streams == Streams.UNANSWERED || streams == Streams.HELD_BACK;
   }
 
   /** The milliseconds between two attempts to open a stream. */
@@ -82,22 +92,49 @@ public final class BufferingProxyFallback {
     smallestRejectedBytes = Integer.MAX_VALUE;
   }
 
+  /** Called when a stream has sent its head. While a proxy is suspected, empty batches try to overtake the stream. */
+  void streamAsked(ClientExchange asking) {
+    overtaken = 0;
+    if (streams == Streams.SUSPECTED || streams == Streams.UNANSWERED) {
+      overtake(asking);
+    }
+  }
+
+  private void overtake(ClientExchange asking) {
+    probe(() -> {
+      if (asking.awaitsAgreement() && ++overtaken < OVERTAKING_BATCHES) {
+        overtake(asking);
+      }
+    });
+  }
+
   /** Called when a stream has connected, but has timed out without a response. An empty batch tests for a proxy. */
   void streamUnanswered() {
     if (streams == Streams.PASS) {
-      connect(exchangeFactory.batch(VERSION, new ClientExchange.Owner() {
-        @Override
-        public void ended(ClientExchange probe, String why) {
-          if (why.isEmpty() && streams == Streams.PASS && !stream.isAnswering()) {
-            streams = Streams.SUSPECTED;
-            stream.open(pause());
-          }
+      probe(() -> {
+        if (streams == Streams.PASS && !stream.isAnswering()) {
+          streams = Streams.SUSPECTED;
+          stream.open(pause());
         }
-      }));
-    } else if (streams == Streams.SUSPECTED) {
+      });
+    } else if (overtaken >= OVERTAKING_BATCHES) {
       streams = Streams.HELD_BACK;
       outageReporter.report(HELD_BACK);
+    } else if (streams == Streams.SUSPECTED) {
+      streams = Streams.UNANSWERED;
     }
+  }
+
+  /** Sends an empty batch, and runs the action if it is answered. */
+  private void probe(Runnable answered) {
+    connect(exchangeFactory.batch(VERSION, new ClientExchange.Owner() {
+      @Override
+      public void ended(ClientExchange probe, String why) {
+        if (why.isEmpty()) {
+          answered.run();
+        }
+      }
+    }));
   }
 
   private void connect(ClientExchange batch) {
@@ -133,7 +170,11 @@ public final class BufferingProxyFallback {
       outageReporter.failed(why);
     } else if (failures == 0 && (smallestRejectedBytes == Integer.MAX_VALUE || bytes >= smallestRejectedBytes)) {
       smallestRejectedBytes = Integer.MAX_VALUE;
-      outageReporter.report(HELD_BACK);
+      if (streams == Streams.HELD_BACK) {
+        outageReporter.report(HELD_BACK);
+      } else {
+        outageReporter.ended();
+      }
     }
   }
 

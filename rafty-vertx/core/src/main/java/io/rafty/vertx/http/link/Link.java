@@ -3,6 +3,7 @@ package io.rafty.vertx.http.link;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.eventloop.WakeupBatcher;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.http.exchange.ClientExchange;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -167,6 +168,11 @@ public final class Link implements ReconnectingStream.Listener {
 
   private boolean isOnContext() {
     return Vertx.currentContext() == context && Context.isOnEventLoopThread();
+  }
+
+  @Override
+  public void asked(ClientExchange exchange) {
+    batches.streamAsked(exchange);
   }
 
   @Override

@@ -30,6 +30,10 @@ final class ReconnectingStream implements ClientExchange.Owner {
   /** The callbacks from a stream to its link. The defaults suit a bypass stream, used for overtaking requests. */
   interface Listener {
 
+    /** The current exchange has connected, and waits for the server to accept it. */
+    default void asked(ClientExchange exchange) {
+    }
+
     /** The server has accepted an exchange. */
     default void opened() {
     }
@@ -268,6 +272,13 @@ final class ReconnectingStream implements ClientExchange.Owner {
       next = exchangeFactory.stream(this);
       watched.add(next);
       next.connect(exchangeFactory.client());
+    }
+  }
+
+  @Override
+  public void asked(ClientExchange exchange) {
+    if (exchange == current) {
+      listener.asked(exchange);
     }
   }
 

@@ -89,6 +89,8 @@ public final class Announcer {
     if (differs(state, announced)) {
       NodeState was = announced;
       announced = state;
+      // no earlier, or the node would seem down at the end of its start
+      conditions.clear(HealthConditionKind.STARTING, "");
       lines.changed(state);
       stateHandlers.forEach(handler -> handler.handle(state));
       changed(was, state);

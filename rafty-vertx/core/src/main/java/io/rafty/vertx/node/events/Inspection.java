@@ -44,12 +44,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Describes the state of this node for operators, and requests the same description from other members. */
 public final class Inspection {
 
   private static final int MAX_EVENTS = 20;
+  /** So many changes of members outlast newer events, because only the one before tells what a change has done. */
+  private static final int LASTING_CHANGES = 6;
   private static final int MAX_ENTRIES = 12;
   private static final long MAX_ENTRY_BYTES = 64 << 10;
 
@@ -76,6 +79,7 @@ public final class Inspection {
   private Supplier<Features> features = MemberReport.NONE::features;
   private Optional<Long> certificateExpiry = Optional.empty();
   private Optional<Supplier<GroupCounts>> groups = Optional.empty();
+  private Optional<String> page = Optional.empty();
   private long told;
   private long underwaySince;
   private Future<Optional<DiskUsage>> snapshots = Future.succeededFuture(Optional.empty());
@@ -93,7 +97,9 @@ public final class Inspection {
   /** Stores an event for the report. */
   public void told(RaftEvent event) {
     if (events.size() == MAX_EVENTS) {
-      events.removeFirst();
+      Predicate<RecordedEvent> isChange = each -> each.event() instanceof RaftEvent.ConfigurationChanged;
+      boolean keepsChanges = events.stream().filter(isChange).count() <= LASTING_CHANGES;
+      events.stream().filter(each -> !keepsChanges || !isChange.test(each)).findFirst().ifPresent(events::remove);
     }
     told++;
     events.add(new RecordedEvent(told, env.now(), event));
@@ -102,6 +108,10 @@ public final class Inspection {
   /** Sets what the report says about all groups of the server. */
   public void amongGroups(Supplier<GroupCounts> counts) {
     groups = Optional.of(counts);
+  }
+
+  public void servesPageAt(String address) {
+    page = Optional.of(address);
   }
 
   public void certificateExpires(long unixTime) {
@@ -127,7 +137,7 @@ public final class Inspection {
       vitals.state().running() ? features.get() : MemberReport.NONE.features(), MemberState.of(vitals.state()),
       Vitals.of(vitals, diskStalled), Optional.of(announcer.latestConditions().stream().map(Condition::of).toList()),
       Optional.of(traffic.toJson(env.now())), Optional.of(past),
-      new Storage(Optional.of(DiskSpace.UNKNOWN), Optional.of(List.of()), Optional.empty()));
+      new Storage(Optional.of(DiskSpace.UNKNOWN), Optional.of(List.of()), Optional.empty()), page);
   }
 
   private Map<String, Integer> machineVersions() {
@@ -246,12 +256,12 @@ public final class Inspection {
 
   /**
    * The same for operators, as the member has sent it, including the fields of later releases. A member that is still
-   * starting sends a report too.
+   * starting sends a report too. If that second request fails, only its cause counts: the member may run by then.
    */
   public Future<JsonObject> jsonOf(Member member, String clusterId) {
     return ask(member, clusterId, Buffer.buffer()).recover(failure ->
       MissingReportCause.causeOf(failure) != MissingReportCause.Cause.DOWN ? Future.failedFuture(failure)
-        : ask(member, clusterId, WHILE_STARTING).recover(second -> Future.failedFuture(failure)));
+        : ask(member, clusterId, WHILE_STARTING));
   }
 
   /** True if the body of an INSPECT request asks for the report, and is not a question of some feature. */

@@ -405,9 +405,14 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     return started.future();
   }
 
-  /** Sets what the report says about all groups of the server. This and the next four: from any thread. */
+  /** Sets what the report says about all groups of the server. This and the next five: from any thread. */
   public void amongGroups(Supplier<MemberReport.GroupCounts> counts) {
     env.execute(() -> inspection.amongGroups(counts));
+  }
+
+  /** Sets the address of the cluster page in the report. */
+  public void servesPageAt(String address) {
+    env.execute(() -> inspection.servesPageAt(address));
   }
 
   /** No cluster of this group can exist among these other servers; empty if one may. */

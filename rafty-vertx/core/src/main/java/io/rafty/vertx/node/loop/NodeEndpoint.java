@@ -1,6 +1,8 @@
 package io.rafty.vertx.node.loop;
 
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.Role;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
@@ -46,7 +48,7 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
       if (request.kind() == CommandRequest.Kind.INSPECT && reportsWithoutRunning(request.body())) {
         // Send a report, because a rejection could describe the cause only as text. The report lists no versions of
         // state machines, because the server may restart with other versions.
-        return Future.succeededFuture(inspection.reportWithoutVersions(NodeVitals.notRunning(node.state())).toBuffer());
+        return Future.succeededFuture(inspection.reportWithoutVersions(NodeVitals.notRunning(stopped())).toBuffer());
       }
       NodeLoop loop = node.loop();
       loop.refuseForeign(request.clusterId());
@@ -54,6 +56,14 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
         : loop.commands().forwarded(request);
     });
     return answer.map(CommandResponse::result).otherwise(CommandResponse::failure);
+  }
+
+  /** A node that restarts for a repair tells its application that it runs, but other servers cannot count on it. */
+  private NodeState stopped() {
+    NodeState state = node.state();
+    return new NodeState(state.id(), Role.STOPPED, state.term(), state.votedFor(), state.leaderId(),
+      state.commitIndex(), state.lastApplied(), state.lastIndex(), state.durableIndex(), state.configuration(), false,
+      state.note());
   }
 
   private boolean reportsWithoutRunning(Buffer question) {

@@ -43,6 +43,8 @@ final class NodeStartup {
                       Optional<AppliedMark> appliedMark, StartupRepair repair) {
   }
 
+  private static final String REPAIRING = "setting its data aside for a repair";
+
   private final NodeContext context;
   private final PeersProvider provider;
   private final PeerCache peerCache;
@@ -62,19 +64,20 @@ final class NodeStartup {
 
   /** Runs the first start of a node. */
   Future<InitialState> first() {
-    conditions.set(HealthConditionKind.STARTING, "reading its log");
+    report("reading its log");
     return watched(open()
-      .recover(cause -> repair.quarantineOrFail(cause, hasState, this::discover).compose(quarantined -> open())))
-      .onComplete(ended -> conditions.clear(HealthConditionKind.STARTING, ""));
+      .recover(cause -> repair.quarantineOrFail(cause, hasState, this::discover).compose(quarantined -> open())));
   }
 
   /** Restarts a node whose previous run has ended with that failure. */
   Future<InitialState> after(Throwable failure) {
+    report(REPAIRING);
     return watched(repair.quarantineOrFail(failure, true, this::discover).compose(quarantined -> open()));
   }
 
   /** Restarts a node whose previous run has obtained the permit to quarantine its data. */
   Future<InitialState> with(ApprovedRepair permit) {
+    report(REPAIRING);
     return watched(repair.quarantine(permit, this::discover).compose(quarantined -> open())
       .recover(cause -> Future.failedFuture(new NodeFailedException("this server could not be repaired, and must be"
         + " restarted: " + cause.getMessage(), cause))));
@@ -98,11 +101,9 @@ final class NodeStartup {
       .compose(begin -> repair.markDataIntact().map(begin));
   }
 
-  /** Tells operators what the first start is doing. A node that restarts for a repair has a note instead. */
+  /** Tells operators what the start is doing. The condition lasts until the node has published that it runs. */
   private void report(String phase) {
-    if (conditions.has(HealthConditionKind.STARTING)) {
-      conditions.set(HealthConditionKind.STARTING, phase);
-    }
+    conditions.set(HealthConditionKind.STARTING, phase);
   }
 
   private void reportIfOverdue(Future<?> steps) {

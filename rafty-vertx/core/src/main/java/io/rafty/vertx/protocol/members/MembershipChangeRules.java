@@ -63,7 +63,7 @@ final class MembershipChangeRules {
       }
       throw replica.invalid("of the voters " + after.voters() + " that would remain, "
         + after.voters().stream().filter(alive.negate()).toList() + " have not been heard from recently, and the others"
-        + " do not form a quorum: start the unreachable voters, remove them too, or force the change");
+        + " do not form a quorum: start the unreachable voters, or remove them first");
     }
     Predicate<String> lags = id -> !expected.contains(id) && health.isBehind(id);
     if (!force && !Quorum.of(after, alive.and(lags.negate()))) {

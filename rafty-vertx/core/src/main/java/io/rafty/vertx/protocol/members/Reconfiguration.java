@@ -85,13 +85,22 @@ final class Reconfiguration {
     }
   }
 
-  /** Rejects a new server at the address of another one, even if that one leaves in the same step. */
+  /**
+   * Rejects a member at a new address, and a new server at the address of another one, even if that one leaves in the
+   * same step.
+   */
   private void checkAddresses(MembershipChange change, Leadership leader) {
     Map<String, String> ids = new TreeMap<>();
     replica.configuration().members().stream()
       .filter(member -> !change.remove().contains(member.id()) || leader.health().mayBeAlive(member.id()))
       .forEach(member -> ids.put(Addresses.normal(replica.membership().addressOf(member)), member.id()));
     change.add().forEach((id, address) -> {
+      Optional<Member> known = replica.configuration().member(id);
+      if (known.isPresent() && !Addresses.same(known.get().address(), address)
+        && !Addresses.same(replica.membership().addressOf(known.get()), address)) {
+        throw replica.invalid("'" + id + "' is already a member, at " + known.get().address() + ": name that address,"
+          + " or another id. To move a server, restart it at the new address");
+      }
       if (Addresses.isLocalEverywhere(address) && !Addresses.isLocalEverywhere(replica.options().getAddress())) {
         throw replica.invalid("server '" + id + "' cannot be at " + address + ": on each server, that address means the"
           + " local machine. Use an address at which the others can reach '" + id + "'");

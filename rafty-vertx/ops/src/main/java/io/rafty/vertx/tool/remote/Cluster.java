@@ -293,7 +293,7 @@ public final class Cluster {
   Configuration changeMembers(Map<String, String> add, List<String> remove, boolean force) {
     // The leader ignores an unknown id beside known ones, so a typing mistake would be reported as a removal.
     remove.forEach(this::member);
-    // It also ignores the address of a server that it knows.
+    // A leader of release f0f00534 also ignores the address of a server that it knows.
     add.forEach((id, address) -> members().member(id).filter(known -> !Addresses.same(known.address(), address))
       .ifPresent(known -> {
         throw new ToolException(ExitCode.REFUSED, "'" + id + "' is already a member, at " + known.address() + ": name"
