@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.http.exchange.BodyMemory;
 import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.rafty.vertx.http.exchange.PausedBody;
@@ -247,6 +248,9 @@ public final class Bodies {
 
   /** Vert.x does not handle exceptions that are thrown after the body has arrived, so they are answered here. */
   private void hand(Buffer whole) {
+    if (whole.length() > MemoryLimit.SMALL_ANSWER) {
+      BodyMemory.remember(context, share);
+    }
     ExceptionSafeCalls.pass(then::handle, whole).ifPresent(thrown -> Statuses.fail(context, thrown));
   }
 

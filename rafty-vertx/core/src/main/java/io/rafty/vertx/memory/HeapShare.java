@@ -8,7 +8,7 @@ package io.rafty.vertx.memory;
  */
 public enum HeapShare {
 
-  /** The bodies of client requests, from the arrival of their headers until their response. */
+  /** The bodies of client requests, also in decoded form, from the arrival of their headers until their response. */
   BODIES(16),
   /** Incoming messages from servers and operators. They may also use the unused part of {@link #BODIES}. */
   MESSAGES(16),

@@ -83,7 +83,7 @@ final class Layers {
     new Row(".http.*", HTTP + ".http.."),
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits .groups.ServerHealthConditions"),
     new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.(Env|RunningHandler) "
-      + "com.fasterxml.jackson.core.*"),
+      + ".http.exchange.BodyMemory com.fasterxml.jackson.core.*"),
     new Row(".service.loop.*", API + VERTX + "java.util.. .node.. .protocol.. .session.* .transaction.* .report.*"),
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException .memory.ObjectSizes "
       + ".safecalls.Failures com.fasterxml.jackson.core.."),

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class Json {
 
   private static final char REPLACEMENT_CHARACTER = 0xFFFD;
+  /** A request of up to this size is parsed only once. It cannot take more than about 100 kB on the heap. */
+  private static final int MAX_UNCOUNTED_BYTES = 2048;
 
   /**
    * The lengths of names and strings are unlimited, because whatever was written must be readable. Field names are not
@@ -117,8 +119,17 @@ public final class Json {
   /** Decodes a new request, and validates it with {@code check} while reading. */
   public static Object decodeInput(TypeSerializer serializer, Buffer bytes, int version, TypeSerializer.View view,
                                    StrictRequestValidator check) {
+    return decodeInput(serializer, bytes, version, view, check, anyValues -> { });
+  }
+
+  /** The same. Unless the request is small, {@code admission} first gets its number of values, and may throw. */
+  public static Object decodeInput(TypeSerializer serializer, Buffer bytes, int version, TypeSerializer.View view,
+                                   StrictRequestValidator check, IntConsumer admission) {
     TypeSerializer.Rules rules = new TypeSerializer.Rules(version, TypeSerializer.Use.REQUEST, view, check);
     byte[] document = bytes.getBytes();
+    if (document.length > MAX_UNCOUNTED_BYTES) {
+      admission.accept((Integer) readInput(document, in -> StrictRequestValidator.countValues(in, document.length)));
+    }
     Reading reading = in -> next(in, serializer, rules);
     try {
       return ReusedParser.accepts(document) ? Objects.requireNonNull(INPUT_PARSER.read(document, reading))

@@ -7,6 +7,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -34,12 +36,27 @@ public final class KeyOrder {
 
   private final @Nullable Comparator<Object> comparator;
   private final boolean exact;
+  private final TypeSerializer serializer;
+  /** True for keys that a {@code HashMap} keeps in a tree if their hash codes are equal. */
+  private final boolean safeToHash;
 
   KeyOrder(Class<?> type, TypeSerializer serializer) {
     this.comparator = Comparable.class.isAssignableFrom(type) ? null : new ByFields(serializer);
     this.exact = serializer instanceof EnumSerializer
       || (serializer instanceof ScalarSerializer scalar && !scalar.isCustom() && type != BigDecimal.class
         && type != URI.class);
+    this.serializer = serializer;
+    this.safeToHash = type.isEnum() || type.getPackageName().equals("java.lang");
+  }
+
+  /** Creates a map that keeps the order of insertion, and stays fast if a caller chooses the hash codes of its keys. */
+  <V extends @Nullable Object> Map<Object, V> newOrderedMap() {
+    return safeToHash ? new LinkedHashMap<>() : new OrderedMap<>(serializer);
+  }
+
+  /** The same for a set. */
+  Set<Object> newOrderedSet() {
+    return safeToHash ? new LinkedHashSet<>() : Collections.newSetFromMap(newOrderedMap());
   }
 
   /** True if two keys compare as equal only when they have the same JSON, whatever the application's code does. */
@@ -57,8 +74,11 @@ public final class KeyOrder {
    * is needed because an array in a record is equal only to itself.
    */
   public static boolean isSameKey(TypeSerializer serializer, Object one, Object other) {
-    return one.equals(other)
-      || Json.encodeText(serializer, one, SORTED).equals(Json.encodeText(serializer, other, SORTED));
+    return one.equals(other) || sortedJson(serializer, one).equals(sortedJson(serializer, other));
+  }
+
+  static String sortedJson(TypeSerializer serializer, @Nullable Object key) {
+    return Json.encodeText(serializer, key, SORTED);
   }
 
   /** The comparator of the keys; null for their natural order. */

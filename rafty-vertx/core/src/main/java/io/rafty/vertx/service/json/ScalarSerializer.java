@@ -288,7 +288,11 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
     } else if (type == byte[].class) {
       return Arrays.compareUnsigned((byte[]) one, (byte[]) other);
     } else if (type == Buffer.class) {
-      return Arrays.compareUnsigned(((Buffer) one).getBytes(), ((Buffer) other).getBytes());
+      Buffer left = (Buffer) one;
+      Buffer right = (Buffer) other;
+      int common = Math.min(left.length(), right.length());
+      int order = Arrays.compareUnsigned(left.getBytes(0, common), right.getBytes(0, common));
+      return order != 0 ? order : Integer.compare(left.length(), right.length());
     }
     return format.apply(one).compareTo(format.apply(other));
   }

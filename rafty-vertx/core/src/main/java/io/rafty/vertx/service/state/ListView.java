@@ -5,11 +5,16 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.ConcurrentModificationException;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.RandomAccess;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A list of the state, as handlers see it. */
@@ -136,9 +141,14 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
       && wanted.getClass() == element.getClass() && stored.serializer.element().compare(wanted, element) == 0);
   }
 
-  private boolean isAmong(Collection<?> wanted, Object element) {
-    return wanted.contains(element)
-      || (stored.serializer.copiesValues() && wanted.stream().anyMatch(each -> isSame(each, element)));
+  /** Tests whether an element {@linkplain #isSame is the same} as any wanted one, without visiting all of those. */
+  private Predicate<Object> among(Collection<?> wanted) {
+    Objects.requireNonNull(wanted);
+    Map<Class<?>, Set<Object>> byClass = new HashMap<>();
+    return element -> wanted.contains(element) || (stored.serializer.copiesValues() && element != null
+      && byClass.computeIfAbsent(element.getClass(), type -> wanted.stream().filter(type::isInstance)
+        .collect(Collectors.toCollection(() -> new TreeSet<Object>(stored.serializer.element()::compare))))
+      .contains(element));
   }
 
   @Override
@@ -158,14 +168,12 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
 
   @Override
   public boolean removeAll(Collection<?> elements) {
-    Objects.requireNonNull(elements);
-    return removeIf(element -> isAmong(elements, element));
+    return removeIf(among(elements));
   }
 
   @Override
   public boolean retainAll(Collection<?> elements) {
-    Objects.requireNonNull(elements);
-    return removeIf(element -> !isAmong(elements, element));
+    return removeIf(among(elements).negate());
   }
 
   @Override

@@ -33,7 +33,7 @@ final class StateSize {
   private static final long MAP = ID + ObjectSizes.object(5, 32) + ObjectSizes.object(4, 0) + BTreeMap.EMPTY_BYTES
     + BTreeMap.LEAF_BYTES / 2;
   private static final long SET = MAP + ObjectSizes.object(1, 1);
-  private static final long LIST = ID + ObjectSizes.object(5, 44) + ObjectSizes.array(0) + ObjectSizes.object(1, 4);
+  private static final long LIST = ID + ObjectSizes.object(5, 48) + ObjectSizes.array(0) + ObjectSizes.object(1, 4);
   /**
    * A replaced value that grows by at most this many bytes does not count as growth, unless the check is exact. A
    * counter grows that much when it becomes too large for the JVM's cache of boxed numbers.

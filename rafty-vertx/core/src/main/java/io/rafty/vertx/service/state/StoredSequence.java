@@ -19,26 +19,39 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a list, a queue or a cell, in a ring buffer. After recording a write in the undo log, the code calls
- * no other method until the write is complete, so that not even a stack overflow can leave the write half done.
+ * The content of a list, a queue or a cell, in a ring buffer whose free slots lie at the latest insertion or deletion.
+ * A write moves only the elements between that gap and its own position, so a run of writes moves each element once:
+ * in a handler, in an undo, and on a follower.
+ *
+ * <p>After recording a write in the undo log, the code calls no other method until the write is complete, so that not
+ * even a stack overflow can leave the write half done.
  */
 final class StoredSequence extends StoredCollection {
 
   private static final Object[] EMPTY = {};
   private static final int MAX_COPIES_PER_DELETE = 16;
+  /** So many scattered elements are deleted singly, because the undo record of a copy keeps the whole old buffer. */
+  private static final int MAX_SINGLE_DELETES = 32;
 
   /** A buffer that has been replaced, and no longer changes. */
   @SuppressWarnings("ArrayRecordComponent") // records of this type are never compared
-  private record Content(@Nullable Object[] array, int head, int size) {
+  private record Content(@Nullable Object[] array, int head, int size, int gap) {
 
     Iterator<@Nullable Object> at(IntStream indexes) {
-      return indexes.<@Nullable Object>mapToObj(index -> array[(head + index) % array.length]).iterator();
+      return indexes.<@Nullable Object>mapToObj(index -> array[position(index)]).iterator();
+    }
+
+    int position(int index) {
+      return (head + Math.floorMod(index - gap, size)) % array.length;
     }
   }
 
   private @Nullable Object[] array;
+  /** The position of the first element after the free slots. */
   private int head;
   private int size;
+  /** The index of the element at {@link #head}; 0 if there is none. */
+  private int gap;
   /** Where the next {@link #rewrite} begins to search. A migration changes the elements in their order. */
   private int lastRewritten;
 
@@ -57,7 +70,15 @@ final class StoredSequence extends StoredCollection {
   }
 
   private int position(int index) {
-    return head + index < array.length ? head + index : head + index - array.length;
+    return wrap(head + (index < gap ? index - gap + size : index - gap));
+  }
+
+  private int wrap(int position) {
+    return position < array.length ? position : position - array.length;
+  }
+
+  private Content content() {
+    return new Content(array, head, size, gap);
   }
 
   @Nullable Object set(int index, @Nullable Object value) {
@@ -83,7 +104,7 @@ final class StoredSequence extends StoredCollection {
     int count = indexes.cardinality();
     // deleting single elements at either end moves no other elements, but each deletion needs its own undo record
     boolean atEnd = indexes.nextSetBit(0) == size - count || indexes.length() == count;
-    if (count <= 2 || (atEnd && count < size / MAX_COPIES_PER_DELETE)) {
+    if (count <= 2 || ((atEnd || count <= MAX_SINGLE_DELETES) && count < size / MAX_COPIES_PER_DELETE)) {
       int removed = 0;
       boolean fromFront = indexes.length() == count;
       for (int index = indexes.length() - 1; removed++ < count; index = indexes.previousSetBit(index - 1)) {
@@ -107,10 +128,11 @@ final class StoredSequence extends StoredCollection {
 
   private void replace(CollectionChange.Operation operation, Object key, @Nullable Object[] elements) {
     serializer.store().frozen(this);
-    record(new CollectionChange(operation, this, key, null, new Content(array, head, size)));
+    record(new CollectionChange(operation, this, key, null, content()));
     array = elements;
     head = 0;
     size = elements.length;
+    gap = 0;
   }
 
   /** Records a write in the undo log. The argument is null during an undo, which is not recorded. */
@@ -131,39 +153,53 @@ final class StoredSequence extends StoredCollection {
     if (size == array.length) {
       grow();
     }
-    int length = array.length;
-    boolean atFront = index < size - index;
-    int step = atFront ? 1 : length - 1;
-    int at = atFront ? (head + length - 1) % length : position(size);
-    int moves = atFront ? index : size - index;
-    saveForSnapshot(atFront ? at : position(index), moves + 1);
+    moveGap(index == size ? 0 : index);
+    int at = wrap(head + (index == 0 ? array.length - 1 : size));
+    saveForSnapshot(at, 1);
     record(write);
-    head = atFront ? at : head;
-    for (; moves > 0; moves--) {
-      int next = at + step < length ? at + step : at + step - length;
-      array[at] = array[next];
-      at = next;
-    }
     array[at] = value;
+    head = index == 0 ? at : head;
+    gap = index == 0 || index == size ? 0 : index + 1;
     size++;
   }
 
   private void delete(int index, @Nullable CollectionChange write) {
-    int length = array.length;
-    boolean atFront = index < size - 1 - index;
-    int step = atFront ? length - 1 : 1;
-    int at = position(index);
-    int moves = atFront ? index : size - 1 - index;
-    saveForSnapshot(atFront ? head : at, moves + 1);
-    record(write);
-    for (; moves > 0; moves--) {
-      int next = at + step < length ? at + step : at + step - length;
-      array[at] = array[next];
-      at = next;
+    if (gap != (index + 1) % size) {
+      moveGap(index);
     }
+    int at = position(index);
+    int newHead = at == head ? wrap(head + 1) : head;
+    saveForSnapshot(at, 1);
+    record(write);
     array[at] = null;
-    head = atFront ? (head + 1) % length : head;
+    head = newHead;
     size--;
+    gap = index == size ? 0 : index;
+  }
+
+  /** Moves the free slots before an element, the shorter way around. No step of this changes the content. */
+  private void moveGap(int index) {
+    while (gap != index) {
+      int ahead = Math.floorMod(index - gap, size);
+      boolean forward = ahead <= size - ahead;
+      int free = array.length - size;
+      int tail = wrap(head + size);
+      // each step stops at the end of the array
+      int headEnd = head == 0 ? array.length : head;
+      int tailEnd = tail == 0 ? array.length : tail;
+      int count = forward ? Math.min(ahead, array.length - Math.max(head, tail))
+        : Math.min(size - ahead, Math.min(headEnd, tailEnd));
+      int from = forward ? head : tailEnd - count;
+      int to = forward ? tail : headEnd - count;
+      saveForSnapshot(from, count);
+      saveForSnapshot(to, count);
+      System.arraycopy(array, from, array, to, count);
+      head = forward ? (head + count) % array.length : to;
+      gap = (forward ? gap + count : gap + size - count) % size;
+      int vacated = Math.min(count, free);
+      int firstVacated = forward ? from + count - vacated : from;
+      Arrays.fill(array, firstVacated, firstVacated + vacated, null);
+    }
   }
 
   private void grow() {
@@ -192,6 +228,7 @@ final class StoredSequence extends StoredCollection {
         array = old.array;
         head = old.head;
         size = old.size;
+        gap = old.gap;
       }
     }
   }
@@ -208,7 +245,7 @@ final class StoredSequence extends StoredCollection {
 
   @Override
   Iterator<@Nullable Object> elements() {
-    return new Content(array, head, size).at(IntStream.range(0, size));
+    return content().at(IntStream.range(0, size));
   }
 
   @Override
@@ -246,7 +283,7 @@ final class StoredSequence extends StoredCollection {
 
   @Override
   Frozen freeze() {
-    return new FrozenElements(serializer, new Content(array, head, size));
+    return new FrozenElements(serializer, content());
   }
 
   /**
@@ -283,7 +320,7 @@ final class StoredSequence extends StoredCollection {
       if (next == content.size) {
         return false;
       }
-      int at = (content.head + next++) % content.array.length;
+      int at = content.position(next++);
       @Nullable Object[] page = pages.isEmpty() ? null : pages.get(at / ELEMENTS_PER_PAGE);
       serializer.element().write(out, page == null ? content.array[at] : page[at % ELEMENTS_PER_PAGE], rules);
       return true;
