@@ -135,7 +135,7 @@ public final class RaftGroups extends VerticleBase {
    * @param groupOptions the group's peers (addresses of servers), priority, timeouts, limits and so on. Node id, host,
    *                     port, address, data folder, zone and security are those of the server. On a server that
    *                     is a read replica, all groups are
-   * @throws IllegalArgumentException if the name is not valid, or an option is out of range
+   * @throws IllegalArgumentException if the name or an option is not valid, or the group has its own {@code security}
    */
   public RaftVerticle verticle(String name, RaftOptions groupOptions, StateMachine machine) {
     GroupHost host = new GroupHost(GroupName.check(name), groupOptions);
@@ -340,6 +340,7 @@ public final class RaftGroups extends VerticleBase {
     private GroupHost(String name, RaftOptions groupOptions) {
       this.name = name;
       this.groupOptions = new RaftOptions(groupOptions).validate();
+      IneffectiveOptionDetector.requireSecurityOfServer(groupOptions, options);
     }
 
     @Override

@@ -25,6 +25,9 @@ class SafeAdviceTest {
   private static final Pattern DESTROYS = Pattern.compile("(?i)(?<!\\b(?:an|is|are|was|not|never|be|with|and its) )"
     + "\\b(?:empty|delete|wipe|erase) (?:only )?(?:the|its|their|both|this|that|all|your|each|every)\\b"
     + "(?: [\\w'-]+){0,3}? (?:folders?|director(?:y|ies)|files|volumes?|disks?)\\b");
+  /** A command or an option that is followed by a value other than a constant or a {@code ShellWord}. */
+  private static final Pattern UNQUOTED = Pattern.compile("(?:\\b(?:rafty|chmod|chown|mv|cp|curl|kubectl) [a-z0-9-]+"
+    + "|[ '\"]--[a-z-]+)[ =](?:%s|\"\\s*\\+\\s*+(?!ShellWord|[A-Z_]+\\b|[^;]{0,60}-> ShellWord)\\S+)");
   private static final Pattern TEXT = Pattern.compile("[\\s -~]{12,}");
 
   private static Stream<String> advice(Object file, String text) {
@@ -52,6 +55,20 @@ class SafeAdviceTest {
   private static String texts(String bytes) {
     return TEXT.matcher(bytes).results().map(MatchResult::group).filter(text -> text.contains(" "))
       .map(text -> text + " | " + text.substring(1)).collect(Collectors.joining(" | "));
+  }
+
+  private static Stream<String> unquoted(Object file, String source) {
+    return UNQUOTED.matcher(source.replaceAll("\"\\s*\\+\\s*\"", "")).results().map(found -> file + ": " + found.group());
+  }
+
+  @Test
+  void valuesInAdvisedCommandsAreQuoted() {
+    assertEquals(List.of(), SourceFile.ofProject().stream().filter(file -> file.isLibrary() && file.isJava())
+      .flatMap(file -> unquoted(file.path(), file.text())).toList());
+    for (String source : List.of("\"run rafty\"\n + \" repair \" + id", "\"--group \" + name", "\"rafty repair %s\"",
+      "\"chmod 600 \" + file")) {
+      assertEquals(1, unquoted("A.java", source).count(), source);
+    }
   }
 
   @Test

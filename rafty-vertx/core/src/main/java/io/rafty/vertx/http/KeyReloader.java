@@ -5,9 +5,11 @@ import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.safecalls.ShellWord;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,7 +66,8 @@ final class KeyReloader {
       security.objection().ifPresent(this::warnOnce);
       security.exposed().onSuccess(files -> {
         if (!files.isEmpty()) {
-          warnOnce("other users of this machine can read secrets: run chmod 600 " + String.join(" ", files));
+          warnOnce("other users of this machine can read secrets: run chmod 600 "
+            + String.join(" ", files.stream().map(file -> ShellWord.of(Path.of(file).toAbsolutePath())).toList()));
         }
       });
     }

@@ -94,6 +94,15 @@ public final class IneffectiveOptionDetector {
     }
   }
 
+  /** Rejects a group with security options of its own, which would not protect it. */
+  public static void requireSecurityOfServer(RaftOptions group, RaftOptions server) {
+    JsonObject set = group.getSecurity().toJson();
+    if (!set.equals(server.getSecurity().toJson()) && !set.equals(DEFAULTS.getSecurity().toJson())) {
+      throw new IllegalArgumentException("a group cannot have its own option 'security', because it inherits that from"
+        + " its server: remove it from the options of the group, and set it in RaftGroups.create");
+    }
+  }
+
   /** Returns the warnings for options that are set on a group, although the group inherits them from its server. */
   public static List<String> ofGroup(RaftOptions group, RaftOptions server) {
     JsonObject set = group.toJson();
@@ -102,7 +111,7 @@ public final class IneffectiveOptionDetector {
     String because = "a group inherits it from its server: set it in RaftGroups.create";
     // an address that only repeats the host and the port counts as the default, and not as set by the user
     defaults.put("address", new RaftOptions().setHost(group.getHost()).setPort(group.getPort()).getAddress());
-    return Stream.concat(OF_SERVERS.stream(), Stream.of("security"))
+    return OF_SERVERS.stream()
       .filter(name -> !Objects.equals(set.getValue(name), ofServer.getValue(name))
         && !Objects.equals(set.getValue(name), defaults.getValue(name)))
       .map(name -> warning(name, because)).toList();

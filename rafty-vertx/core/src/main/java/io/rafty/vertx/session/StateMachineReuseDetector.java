@@ -4,9 +4,11 @@ import io.rafty.vertx.StateMachine;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Modifier;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the state machine instances that nodes in this process have used. It holds only weak references. */
@@ -22,30 +24,32 @@ public final class StateMachineReuseDetector {
     NOW
   }
 
-  private static final ConcurrentMap<Key, AtomicInteger> USERS = new ConcurrentHashMap<>();
+  private static final ConcurrentMap<Key, Use> USES = new ConcurrentHashMap<>();
   private static final ReferenceQueue<StateMachine> GONE = new ReferenceQueue<>();
 
   private StateMachineReuseDetector() {
   }
 
-  /** Records that a node begins to use an instance, and returns how the instance was used before. */
+  /**
+   * Records that a node begins to use an instance, and returns how the instance was used before. An instance without
+   * fields, such as a constant lambda, may always be shared.
+   */
   public static Use begin(StateMachine machine) {
     for (Reference<? extends StateMachine> gone = GONE.poll(); gone != null; gone = GONE.poll()) {
-      USERS.remove((Key) gone);
+      USES.remove((Key) gone);
     }
-    AtomicInteger users = USERS.putIfAbsent(new Key(machine), new AtomicInteger(1));
-    if (users == null) {
-      return Use.NONE;
-    }
-    return users.getAndIncrement() > 0 ? Use.NOW : Use.EARLIER;
+    return hasFields(machine.getClass()) ? Objects.requireNonNullElse(USES.put(new Key(machine), Use.NOW), Use.NONE)
+      : Use.NONE;
   }
 
-  /** Records that a node no longer uses an instance. */
-  public static void end(StateMachine machine) {
-    AtomicInteger users = USERS.get(new Key(machine));
-    if (users != null) {
-      users.decrementAndGet();
-    }
+  private static boolean hasFields(@Nullable Class<?> type) {
+    return type != null && (hasFields(type.getSuperclass())
+      || Stream.of(type.getDeclaredFields()).anyMatch(field -> !Modifier.isStatic(field.getModifiers())));
+  }
+
+  /** Records that a node no longer uses an instance, and what the next node must assume. */
+  public static void end(StateMachine machine, Use use) {
+    USES.replace(new Key(machine), use);
   }
 
   /** Compares by identity, since two equal state machines are still different instances. */

@@ -1,6 +1,7 @@
 package io.rafty.vertx.status;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.safecalls.ShellWord;
 import io.rafty.vertx.status.ServerStatus.Condition;
 
 /** The status texts of one server. No decision depends on them. */
@@ -78,11 +79,11 @@ record ServerStatusText(Survey survey, String id) {
       case FIND_CAUSE_OF_REPAIRS -> "Do not restart any more servers: " + id + " and another server have needed a"
         + " repair for the same cause within an hour (" + survey.reported(id, HealthConditionKind.REPAIRED).orElse("")
         + "). Check that the data folder and any database are on a durable volume.";
-      default -> template(advice).replace("%s", id);
+      default -> String.format(template(advice).replace("%s", "%1$s"), id, ShellWord.operand(id));
     };
   }
 
-  /** Returns the text of the advice, with {@code %s} in place of the server's id. */
+  /** Returns the text of the advice, with {@code %s} for the server's id, and {@code %2$s} for it in a command. */
   private static String template(OperatorAdvice advice) {
     return switch (advice) {
       case NONE, SEE_FINDING, AWAIT_PHASE, FIX_KEYS, FIND_CAUSE_OF_REPAIRS -> "";
@@ -90,7 +91,7 @@ record ServerStatusText(Survey survey, String id) {
       case REPAIR_IF_DAMAGE_LASTS, KEEP_DAMAGED_DATA -> "Keep %s running while it replaces its damaged files, and check"
         + " its disk. If this persists, see its note, "
         + (advice == OperatorAdvice.KEEP_DAMAGED_DATA ? "and keep its data."
-        : "or run rafty repair %s.");
+        : "or run rafty repair %2$s.");
       case RENEW_EXPIRED_CERTIFICATE -> "Renew the expired certificate that the note of %s names. Until then, do not"
         + " restart any server: it may be unable to rejoin.";
       case RENEW_CERTIFICATE -> "Renew the certificate that the note of %s names, before it expires.";
@@ -124,10 +125,10 @@ record ServerStatusText(Survey survey, String id) {
       case CHECK_DISK -> "Check the disk of %s. Keep its data.";
       case CHECK_SNAPSHOT_FOLDER -> "Check the note of %s, and the space and the permissions of its snapshot folder.";
       case REPAIR_DIVERGED -> FIND_DIVERGENCE + "If the fix changes the code, raise machineVersion. As soon as %s has"
-        + " the fix, run rafty repair %s, so that it gets the state of the others.";
+        + " the fix, run rafty repair %2$s, so that it gets the state of the others.";
       case CHOOSE_STATE -> FIND_DIVERGENCE + "No majority agrees: choose the state to keep, move the leadership there"
         + " with rafty lead, and run rafty repair for the other servers, one at a time.";
-      case REPAIR_FAILED -> "Run rafty repair %s. A restart does not fix this.";
+      case REPAIR_FAILED -> "Run rafty repair %2$s. A restart does not fix this.";
       case KEEP_FAILED_DATA -> "Keep the disk of %s until the cluster works: there is no state that could replace it.";
       case UPGRADE -> UPGRADE_OR_PUT_BACK;
       case UPGRADE_TO_REACHED -> "Upgrade %s: the cluster has reached a version that its code lacks, as its note"

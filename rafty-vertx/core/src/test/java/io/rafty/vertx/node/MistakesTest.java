@@ -44,10 +44,20 @@ class MistakesTest {
     }
   };
 
-  private LocalNode started(StateMachine machine, Log log) {
-    LocalNode node = LocalNode.create(time, new RaftOptions().setNodeId("a").setAddress("a")
+  private LocalNode created(StateMachine machine, Log log) {
+    return LocalNode.create(time, new RaftOptions().setNodeId("a").setAddress("a")
       .setSnapshots(new SnapshotOptions().setLogBytes(100_000)), log, InMemorySnapshots.create(),
       StateMachines.of(machine), InProcessPeers.create());
+  }
+
+  private void assertRefused(StateMachine machine, String text) {
+    Future<Void> start = created(machine, InMemoryLog.create()).start();
+    time.pass(10_000);
+    assertTrue(start.failed() && start.cause().getMessage().contains(text), start::toString);
+  }
+
+  private LocalNode started(StateMachine machine, Log log) {
+    LocalNode node = created(machine, log);
     node.start();
     time.pass(10_000);
     return node;
@@ -115,21 +125,41 @@ class MistakesTest {
   }
 
   @Test
-  void anInstanceInTwoNodesIsNamed() {
-    Journal shared = new Journal();
-    started(shared);
-    assertEquals(List.of(), warnings);
-    started(shared);
-    assertWarned("is in use by another node");
+  void anInstanceInTwoNodesIsRefusedAndNotClosed() {
+    List<String> calls = new ArrayList<>();
+    StateMachine shared = new StateMachine() {
+      @Override
+      public Future<Buffer> apply(long index, Buffer command) {
+        return Future.succeededFuture();
+      }
+
+      @Override
+      public Future<Void> close() {
+        calls.add("close");
+        return Future.succeededFuture();
+      }
+    };
+    LocalNode first = started(shared);
+    assertRefused(shared, "is in use by another node");
+    assertRefused(shared, "is in use by another node");
+    assertTrue(first.state().isLeader());
+    assertEquals(List.of(), calls);
   }
 
   @Test
-  void aUsedInstanceToWhichANewNodeReplaysItsLogIsNamed() {
+  void anInstanceWithoutFieldsMayBeShared() {
+    StateMachine echo = (index, command) -> Future.succeededFuture(command);
+    assertTrue(started(echo).state().isLeader());
+    assertTrue(started(echo).state().isLeader());
+  }
+
+  @Test
+  void aUsedInstanceToWhichANewNodeWouldReplayItsLogIsRefused() {
     Journal reused = new Journal();
     started(reused).stop();
     time.pass(1_000);
-    started(reused);
-    assertWarned("was used by an earlier node");
+    assertRefused(reused, "was used by an earlier node");
+    assertRefused(reused, "was used by an earlier node");
   }
 
   private int snapshotsWhileWritingFourMegabytes(Log log) {

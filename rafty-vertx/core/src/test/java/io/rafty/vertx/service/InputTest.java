@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,6 +95,22 @@ class InputTest {
     assertVerdict("'lines':[{'pieces':null}]", "400 '/Order/lines/0/pieces' must be a value");
     assertVerdict("'lines':[{'labels':['a',null]}]", "400 '/Order/lines/0/labels/1' must be a value");
     assertVerdict("'lines':[{'pieces':1.0}]", "400 '/Order/lines/0/pieces' must be a whole number");
+  }
+
+  /** Five values surround the elements. */
+  private static String withValues(String element, int count) {
+    return "'lines':[],'more':{'a':[" + String.join(",", Collections.nCopies(count - 5, element)) + "]}";
+  }
+
+  @Test
+  void aRequestHasAtMostAHundredThousandValuesForEachMebibyte() {
+    for (String element : List.of("[]", "{}", "1", "null", "'[,'")) {
+      assertVerdict(withValues(element, 100_000), "accepted");
+      assertVerdict(withValues(element, 100_001), "413 the request has more than 100000 JSON values");
+    }
+    assertVerdict(withValues("'eleven bytes'", 200_000), "accepted");
+    Buffer query = Buffer.buffer("[" + "0,".repeat(100_000) + "0]");
+    assertEquals(413, ((CommandFailedException) machine.query(query).cause()).status());
   }
 
   static Stream<Arguments> unsafe() {

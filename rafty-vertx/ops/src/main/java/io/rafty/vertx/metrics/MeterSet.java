@@ -8,12 +8,14 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import io.rafty.vertx.Printable;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Meters that share some tags and are removed together. */
 final class MeterSet {
@@ -41,14 +43,19 @@ final class MeterSet {
     this.histograms = histograms;
   }
 
+  /** Adds pairs of keys and values. A value may be a user's text, of which Prometheus would escape only a part. */
+  static Tags and(Tags tags, String... more) {
+    return tags.and(Stream.of(more).map(Printable::of).toArray(String[]::new));
+  }
+
   /** A new set with additional tags. It is closed separately. */
   MeterSet with(String... more) {
-    return new MeterSet(registry, tags.and(more), histograms);
+    return new MeterSet(registry, and(tags, more), histograms);
   }
 
   /** A gauge. Its name in Prometheus ends with the unit, unless that is empty. */
   void gauge(String name, String unit, String description, Supplier<Number> value, String... more) {
-    var builder = Gauge.builder(name, value).tags(tags.and(more)).description(description);
+    var builder = Gauge.builder(name, value).tags(and(tags, more)).description(description);
     added((unit.isEmpty() ? builder : builder.baseUnit(unit)).register(registry));
   }
 
@@ -60,18 +67,18 @@ final class MeterSet {
   }
 
   Counter counter(String name, String description, String... more) {
-    return added(Counter.builder(name).tags(tags.and(more)).description(description).register(registry));
+    return added(Counter.builder(name).tags(and(tags, more)).description(description).register(registry));
   }
 
   Timer timer(String name, String description, String... more) {
-    var builder = Timer.builder(name).tags(tags.and(more)).description(description);
+    var builder = Timer.builder(name).tags(and(tags, more)).description(description);
     return added((histograms ? builder.serviceLevelObjectives(TIME_BUCKETS) : builder.publishPercentiles(PERCENTILES))
       .register(registry));
   }
 
   /** A timer with only a count, a total and a maximum, for a meter that has many series. */
   Timer plainTimer(String name, String description, String... more) {
-    return added(Timer.builder(name).tags(tags.and(more)).description(description).register(registry));
+    return added(Timer.builder(name).tags(and(tags, more)).description(description).register(registry));
   }
 
   DistributionSummary summary(String name, String unit, String description) {

@@ -6,6 +6,7 @@ import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.UnknownFormatException;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.safecalls.ShellWord;
 import io.rafty.vertx.tool.backup.BackupCommand;
 import io.rafty.vertx.tool.backup.DumpCommand;
 import io.rafty.vertx.tool.backup.RestoreCommand;
@@ -168,7 +169,7 @@ public final class Rafty {
       what = (word.startsWith("-") ? "unknown option '" : command.getParent() == null ? "unknown command '"
         : "unexpected argument '") + word + "'";
       if (PeerAddress.of(word.replaceFirst("^https?://|,.*", "")).isPresent()) {
-        next = "to name a server, write --servers " + word;
+        next = "to name a server, write --servers " + ShellWord.of(word);
       } else if (!unknown.getSuggestions().isEmpty()) {
         next = "try " + String.join(" or ", unknown.getSuggestions()) + ", or " + next;
       }

@@ -32,6 +32,7 @@ final class Effects {
   private static final String RECORDS =
     ".service.json.(TypeSerializers|ObjectSerializer|ClassLayout|KotlinClasses|Generics|FieldMembers"
     + "|JacksonAnnotations?|JacksonPlaces|ValueClasses|KotlinDefaults|SerializationSettings|PolymorphicSerializer) "
+    + ".service.json.OrderedMap .session.StateMachineReuseDetector "
     + ".service.(ServiceTypeMetadata|CellSerializer|OutputType|RequestHandlerRegistry|Service) "
     + ".service.state.(AllowedStateTypes|IndexKeys|StateCollectionSerializer)";
 
@@ -96,11 +97,19 @@ final class Effects {
     .should().accessTargetWhere(member(".*\\.(getCause|getSuppressed)\\(.*"))
     .as("causes are followed only through Failures, because they may form a cycle");
 
+  static final ArchRule LABELS = noClasses().that(not(named(".metrics.MeterSet")))
+    .should().accessTargetWhere(member("io.micrometer\\..*\\.(of|and|tags?)\\(.*java.lang.String.*"))
+    .as("the labels of meters are made printable in one place");
+
+  static final ArchRule HASHES = noClasses().that(named(".service.json.(Set|Map|List)Serializer"))
+    .should(use("java.util.(HashSet|LinkedHashSet|LinkedHashMap)"))
+    .as("decoded sets and maps come from KeyOrder, because a caller can choose hash codes");
+
   private Effects() {
   }
 
   static Stream<ArchRule> rules() {
     return Stream.of(CLOCK, HEAP, RANDOMNESS, TIMERS, PAUSES, OVERLOAD, ORDER, LOGGERS, REFLECTION, SERIALIZATION,
-      CAUSES);
+      CAUSES, LABELS, HASHES);
   }
 }

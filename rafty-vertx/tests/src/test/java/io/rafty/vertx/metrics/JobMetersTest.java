@@ -84,6 +84,13 @@ class JobMetersTest {
   }
 
   @Test
+  void theNameOfAJobIsEscapedInItsLabel() {
+    start("1", new JobDefinition("a\r\u001b[2J", DAY, run -> work.future(), AT_ONCE));
+    cluster.run(15_000);
+    assertEquals("a\\u000d\\u001b[2J", registry.get("rafty.job.paused").gauge().getId().getTag("name"));
+  }
+
+  @Test
   void everyServerWithTheJobShowsItsLastRunUntilTheJobIsClosed() {
     start("1", DAY, run -> work.future());
     PeriodicJob other = start("2", DAY, run -> Future.failedFuture("failed"));

@@ -1,6 +1,7 @@
 package io.rafty.vertx.log.files;
 
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.safecalls.ShellWord;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -32,7 +33,8 @@ public record FolderLock(Path key, FileChannel channel) {
     Optional<Path> link = PrivateFiles.linkOfAnybody(folder);
     if (link.isPresent()) {
       throw new LogUnavailableException("The folder " + folder + " is unsafe to use: " + link.get() + " is a link that"
-        + " any user could have created. Name the folder that it leads to, or chmod o-w " + link.get().getParent());
+        + " any user could have created. Name the folder that it leads to, or chmod o-w "
+        + ShellWord.operand(link.get().toAbsolutePath().getParent()));
     }
     makeFolder(folder);
     Path key = folder.toRealPath();

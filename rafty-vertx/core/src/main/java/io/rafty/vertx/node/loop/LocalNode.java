@@ -155,12 +155,10 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
           + "' was started before: create a new one"));
       }
       lifecycle = Lifecycle.STARTING;
-      context.back(newStart().first(), begin -> {
-        if (!options.isWitness()) {
-          life.started(begin.snapshot().isEmpty() && !context.machine().outlivesRestarts());
-        }
-        run(begin);
-      }, this::refused);
+      Optional<Throwable> shared = options.isWitness() ? Optional.empty() : life.claim();
+      context.back(shared.isPresent() ? Future.failedFuture(shared.get()) : newStart().first(), begin ->
+        life.started(begin.snapshot().isEmpty() && !context.machine().outlivesRestarts())
+          .ifPresentOrElse(this::refused, () -> run(begin)), this::refused);
       return started.future();
     });
   }

@@ -8,10 +8,12 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.session.StateMachineReuseDetector;
+import io.rafty.vertx.session.StateMachineReuseDetector.Use;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 
 /** Manages a node's state machines from start to stop: detects an instance that is used twice, and closes them all. */
@@ -20,7 +22,10 @@ public final class StateMachineLifecycle {
   private final StateMachines given;
   private final SessionMachine sessions;
   private final LogLines lines;
-  private final List<StateMachine> inUse = new ArrayList<>();
+  /** The instances that this node has claimed, and how the next node will find them. */
+  private final Map<StateMachine, Use> claimed = new IdentityHashMap<>();
+  /** True if another node uses one of the instances, so that this node must not close them. */
+  private boolean isShared;
 
   public StateMachineLifecycle(StateMachines machines, RaftOptions options, Env env, LogLines lines) {
     this.given = machines;
@@ -48,28 +53,46 @@ public final class StateMachineLifecycle {
     return sessions;
   }
 
+  /** Called before the node restores or applies anything. Returns an error if another node is using an instance. */
+  public Optional<Throwable> claim() {
+    for (StateMachine machine : given.byName().values()) {
+      Use before = StateMachineReuseDetector.begin(machine);
+      if (before == Use.NOW) {
+        isShared = true;
+        return reused(machine, "is in use by another node, or under another name");
+      }
+      claimed.put(machine, before);
+    }
+    return Optional.empty();
+  }
+
   /**
-   * Called when the node has started. Reusing a state machine causes only a warning, because a stateless instance may
-   * be shared.
+   * Called before the node applies its log. Returns an error if an instance may have the state of an earlier node.
    *
    * @param replays whether the log will be applied from its beginning, to states that were not restored
    */
-  public void started(boolean replays) {
+  public Optional<Throwable> started(boolean replays) {
     for (StateMachine machine : given.byName().values()) {
-      StateMachineReuseDetector.Use before = StateMachineReuseDetector.begin(machine);
-      inUse.add(machine);
-      if (before == StateMachineReuseDetector.Use.NOW || (before == StateMachineReuseDetector.Use.EARLIER && replays)) {
-        lines.advise("this instance of " + machine.getClass().getName() + (before == StateMachineReuseDetector.Use.NOW
-          ? " is in use by another node, or under another name" : " was used by an earlier node")
-          + ", so it gets commands twice: create a new instance for each node");
+      if (replays && claimed.get(machine) == Use.EARLIER) {
+        return reused(machine, "was used by an earlier node");
       }
     }
+    claimed.replaceAll((machine, before) -> Use.EARLIER);
+    return Optional.empty();
+  }
+
+  private static Optional<Throwable> reused(StateMachine machine, String how) {
+    return Optional.of(new IllegalArgumentException("this instance of " + machine.getClass().getName() + " "
+      + how + ", so it would get commands twice: create a new instance for each node"));
   }
 
   /** Closes the state machines when the node stops. Never fails. */
   public Future<Void> close() {
-    inUse.forEach(StateMachineReuseDetector::end);
-    inUse.clear();
+    claimed.forEach(StateMachineReuseDetector::end);
+    claimed.clear();
+    if (isShared) {
+      return Future.succeededFuture();
+    }
     return Future.join(sessions.machines().close().stream().map(closing -> closing
       .onFailure(cause -> lines.trouble("close() of the state machine has failed", cause))).toList())
       .<Void>mapEmpty().otherwiseEmpty();

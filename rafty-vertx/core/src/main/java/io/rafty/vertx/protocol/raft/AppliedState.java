@@ -6,6 +6,7 @@ import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.entries.EncodedEntryRange;
+import io.rafty.vertx.safecalls.ShellWord;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
@@ -355,7 +356,7 @@ public final class AppliedState {
     }
     if (outvotedAt > 0) {
       conditions.set(HealthConditionKind.OUTVOTED, Long.toString(outvotedAt), "this server serves no requests, because "
-        + difference() + ". Fix the cause, and then run rafty repair " + replica.selfId());
+        + difference() + ". Fix the cause, and then run rafty repair " + ShellWord.operand(replica.selfId()));
     }
     boolean awaitsTransfer =
       awaitsState && !replica.leaderId().isEmpty() && !conditions.has(HealthConditionKind.RECEIVING_SNAPSHOT);

@@ -106,7 +106,7 @@ public final class KeyOrder {
       previous = key;
     }
     if (rules.hooks().keepsAnyOrder() && (steps.size() > 1 || steps.contains(0))) {
-      Map<Object, Integer> positions = new HashMap<>();
+      Map<Object, Integer> positions = newOrderedMap();
       keys.forEach(key -> positions.put(key, positions.size()));
       return Comparator.comparing(key -> positions.getOrDefault(key, Integer.MAX_VALUE)).thenComparing(this::compare);
     }

@@ -56,6 +56,11 @@ abstract class BTreeView extends AbstractMap<Object, @Nullable Object>
 
   abstract Bounds bounds();
 
+  /** Returns a range of the whole tree. */
+  BTreeView within(Bounds other) {
+    return new Range(tree(), other);
+  }
+
   /** True if a key is before the range. If {@code closed}, an exclusive bound counts as part of the range. */
   private boolean isBelow(Object key, boolean closed) {
     Bound low = bounds().low;
@@ -129,7 +134,7 @@ abstract class BTreeView extends AbstractMap<Object, @Nullable Object>
       && low != null && high != null) {
       throw new IllegalArgumentException("the range ends before it begins");
     }
-    return new Range(tree(), new Bounds(low, high, outer.descending));
+    return within(new Bounds(low, high, outer.descending));
   }
 
   private @Nullable Bound narrowed(@Nullable Bound outer, @Nullable Bound inner) {
@@ -231,7 +236,7 @@ abstract class BTreeView extends AbstractMap<Object, @Nullable Object>
 
   @Override
   public BTreeView descendingMap() {
-    return new Range(tree(), new Bounds(bounds().low, bounds().high, !bounds().descending));
+    return within(new Bounds(bounds().low, bounds().high, !bounds().descending));
   }
 
   @Override

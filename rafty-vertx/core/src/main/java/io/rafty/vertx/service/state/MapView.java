@@ -1,6 +1,7 @@
 package io.rafty.vertx.service.state;
 
 import io.rafty.vertx.service.json.KeyOrder;
+import io.rafty.vertx.service.state.BTreeView.Bounds;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -16,31 +17,37 @@ import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A map of the state, or a range of it, as handlers see it. */
 @SuppressWarnings("NullAway") // a map returns null for a missing key
 final class MapView extends AbstractMap<Object, Object> implements NavigableMap<Object, Object>, StoredCollection.View {
 
-  private static final UnaryOperator<NavigableMap<Object, Object>> WHOLE = UnaryOperator.identity();
-
   private final StoredMap stored;
-  /** Selects the range of the map. It is applied anew for each call, because clearing a map replaces its tree. */
-  private final UnaryOperator<NavigableMap<Object, Object>> range;
+  /** The range of the map. It is applied anew for each call, because clearing a map replaces its tree. */
+  private final Bounds bounds;
 
   MapView(StoredMap stored) {
-    this(stored, WHOLE);
+    this(stored, Bounds.NONE);
   }
 
-  private MapView(StoredMap stored, UnaryOperator<NavigableMap<Object, Object>> range) {
+  private MapView(StoredMap stored, Bounds bounds) {
     this.stored = stored;
-    this.range = range;
+    this.bounds = bounds;
   }
 
-  private NavigableMap<Object, Object> entries() {
+  @SuppressWarnings("ReferenceEquality") // a view that was reversed twice is not the collection itself
+  private boolean isWhole() {
+    return bounds == Bounds.NONE;
+  }
+
+  private BTreeView range() {
+    return isWhole() ? stored.entries() : stored.entries().within(bounds);
+  }
+
+  private BTreeView entries() {
     stored.requireReadable();
-    return range.apply(stored.entries());
+    return range();
   }
 
   private Entry<Object, Object> isolated(Entry<Object, Object> entry) {
@@ -83,16 +90,13 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
       key -> part.apply(new WritingEntry(stored.entries().floorEntry(key))));
   }
 
-  private MapView view(UnaryOperator<NavigableMap<Object, Object>> narrower) {
-    MapView view = new MapView(stored, all -> narrower.apply(range.apply(all)));
-    // evaluate the range once, so that invalid bounds are rejected now instead of at the first use
-    view.entries();
-    return view;
+  private MapView view(BTreeView range) {
+    return new MapView(stored, range.bounds());
   }
 
   @Override
   public @Nullable StoredCollection whole() {
-    return range == WHOLE ? stored : null;
+    return isWhole() ? stored : null;
   }
 
   @Override
@@ -124,9 +128,9 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   @Override
   public Object put(Object key, Object value) {
     stored.requireWritable();
-    if (range != WHOLE) {
+    if (!isWhole()) {
       // the result is unused: this call throws if the key is outside the range
-      range.apply(stored.entries()).headMap(key, true);
+      range().headMap(key, true);
     }
     Object safeKey = stored.serializer.store().elementCopies().safeKey(stored.serializer, key);
     checkTie(key);
@@ -143,7 +147,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   @Override
   public Object remove(Object key) {
     stored.requireWritable();
-    Object old = range.apply(stored.entries()).get(Objects.requireNonNull(key));
+    Object old = range().get(Objects.requireNonNull(key));
     Object previous = isSet() ? old : stored.serializer.transfer().removed(stored, old);
     delete(key);
     return previous;
@@ -152,7 +156,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   /** Removes a key without reading its value, which may be unreadable. */
   void delete(Object key) {
     stored.requireWritable();
-    if (range == WHOLE || range.apply(stored.entries()).containsKey(key)) {
+    if (isWhole() || range().containsKey(key)) {
       checkTie(Objects.requireNonNull(key));
       stored.remove(key);
     }
@@ -188,10 +192,10 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   @Override
   public void clear() {
     stored.requireWritable();
-    if (range == WHOLE) {
+    if (isWhole()) {
       stored.clear();
     } else {
-      List.copyOf(range.apply(stored.entries()).keySet()).forEach(stored::remove);
+      List.copyOf(range().keySet()).forEach(stored::remove);
     }
   }
 
@@ -239,12 +243,12 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public MapView descendingMap() {
-    return view(NavigableMap::descendingMap);
+    return view(entries().descendingMap());
   }
 
   @Override
   public MapView subMap(Object from, boolean fromInclusive, Object to, boolean toInclusive) {
-    return view(all -> all.subMap(from, fromInclusive, to, toInclusive));
+    return view(entries().subMap(from, fromInclusive, to, toInclusive));
   }
 
   @Override
@@ -254,7 +258,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public MapView headMap(Object to, boolean inclusive) {
-    return view(all -> all.headMap(to, inclusive));
+    return view(entries().headMap(to, inclusive));
   }
 
   @Override
@@ -264,7 +268,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public MapView tailMap(Object from, boolean inclusive) {
-    return view(all -> all.tailMap(from, inclusive));
+    return view(entries().tailMap(from, inclusive));
   }
 
   @Override
@@ -352,6 +356,15 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     @Override
     public boolean contains(Object entry) {
       return entries().entrySet().contains(entry);
+    }
+
+    @Override
+    public boolean remove(Object entry) {
+      boolean present = contains(entry);
+      if (present) {
+        delete(((Entry<?, ?>) entry).getKey());
+      }
+      return present;
     }
 
     @Override

@@ -115,7 +115,7 @@ final class StateCollectionSerializer implements TypeSerializer {
     return Objects.requireNonNull(order);
   }
 
-  NavigableMap<Object, @Nullable Object> newTree() {
+  BTreeMap newTree() {
     return new BTreeMap(order().comparator());
   }
 
@@ -238,13 +238,13 @@ final class StateCollectionSerializer implements TypeSerializer {
     if (kind == Kind.CELL) {
       return new StoredSequence(this, id, Collections.singleton(content));
     } else if (kind == Kind.MAP) {
-      NavigableMap<Object, @Nullable Object> entries = newTree();
+      BTreeMap entries = newTree();
       entries.putAll((Map<?, ?>) Objects.requireNonNull(content));
       return new StoredMap(this, id, entries);
     }
     Collection<?> elements = (Collection<?>) Objects.requireNonNull(content);
     if (kind == Kind.SET) {
-      NavigableMap<Object, @Nullable Object> keys = newTree();
+      BTreeMap keys = newTree();
       elements.forEach(each -> keys.put(each, true));
       return new StoredMap(this, id, keys);
     }
@@ -340,7 +340,7 @@ final class StateCollectionSerializer implements TypeSerializer {
 
   private StoredCollection readContent(JsonParser in, long id, Rules rules) throws IOException {
     if (kind == Kind.MAP || kind == Kind.SET) {
-      NavigableMap<Object, @Nullable Object> entries = newTree();
+      BTreeMap entries = newTree();
       while (in.nextToken() != JsonToken.END_ARRAY) {
         int size = entries.size();
         entries.put(readKey(in, rules), kind == Kind.SET ? StoredMap.PRESENT : Json.next(in, element, rules));

@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,15 +26,15 @@ final class StoredMap extends StoredCollection {
 
   private static final int MAX_SHOWN_CHARS = 80;
 
-  private NavigableMap<Object, @Nullable Object> entries;
+  private BTreeMap entries;
 
-  StoredMap(StateCollectionSerializer serializer, long id, NavigableMap<Object, @Nullable Object> entries) {
+  StoredMap(StateCollectionSerializer serializer, long id, BTreeMap entries) {
     super(serializer, id);
     this.entries = entries;
   }
 
   /** Returns the tree, which the caller must not change. {@link #clear} replaces it by a new tree. */
-  NavigableMap<Object, @Nullable Object> entries() {
+  BTreeMap entries() {
     return entries;
   }
 
@@ -89,7 +88,7 @@ final class StoredMap extends StoredCollection {
 
   @Override
   void clear() {
-    NavigableMap<Object, @Nullable Object> empty = serializer.newTree();
+    BTreeMap empty = serializer.newTree();
     if (!entries.isEmpty()) {
       serializer.store().frozen(this);
       serializer.store().record(new CollectionChange(CollectionChange.Operation.CLEAR, this, 0, null, entries));
@@ -120,7 +119,7 @@ final class StoredMap extends StoredCollection {
   @SuppressWarnings("unchecked") // clear() has recorded a map of this type
   void undo(CollectionChange write) {
     if (write.operation() == CollectionChange.Operation.CLEAR) {
-      entries = (NavigableMap<Object, @Nullable Object>) Objects.requireNonNull(write.old());
+      entries = (BTreeMap) Objects.requireNonNull(write.old());
       return;
     }
     saveForSnapshot(write.key());

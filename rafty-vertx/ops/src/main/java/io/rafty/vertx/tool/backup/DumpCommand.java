@@ -4,6 +4,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.snapshots.SnapshotDataStream;
+import io.rafty.vertx.safecalls.ShellWord;
 import io.rafty.vertx.service.dump.DumpException;
 import io.rafty.vertx.service.dump.ServiceDump;
 import io.rafty.vertx.service.dump.StatePath;
@@ -95,7 +96,7 @@ public final class DumpCommand implements Callable<Integer> {
     // catch a backup that was given as the path: the operator would otherwise get a confusing error about a server or a
     // field
     if (path.endsWith(".backup") && Files.exists(Path.of(path))) {
-      throw new ToolException(ExitCode.USAGE, "'" + path + "' is a file: write --backup " + path);
+      throw new ToolException(ExitCode.USAGE, "'" + path + "' is a file: write --backup " + ShellWord.of(path));
     }
     Cluster cluster = options.cluster();
     Download download = new Download(context, cluster.reach(cluster.withState()), options.longTimeout(), !noProgress);

@@ -9,6 +9,7 @@ import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.options.Addresses;
+import io.rafty.vertx.safecalls.ShellWord;
 import io.rafty.vertx.session.NumberFloor;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -82,7 +83,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
     } else if (group.isEmpty() || !names.contains(group.get())) {
       throw new ToolException(group.isEmpty() ? ExitCode.USAGE : ExitCode.NO_INPUT, folder + " has the backups of "
         + names.size() + " groups" + group.map(name -> ", but none of '" + name + "'").orElse("")
-        + ": choose one, as in --group " + names.get(0));
+        + ": choose one, as in --group " + ShellWord.of(names.get(0)));
     }
     return folder.resolve(group.get() + SUFFIX);
   }

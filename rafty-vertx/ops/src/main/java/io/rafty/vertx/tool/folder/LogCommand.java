@@ -4,6 +4,7 @@ import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.journal.OfflineLogReader;
+import io.rafty.vertx.safecalls.ShellWord;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.ToolContext;
@@ -107,7 +108,8 @@ public final class LogCommand implements Callable<Integer> {
       requireIntact(log, inUse);
     } catch (CorruptLogException e) {
       damage = Optional.of("file " + e.file() + ", offset " + e.offset() + ": " + e.what());
-      context.err().println("rafty: the log is damaged (" + damage.get() + "): see 'rafty verify " + place + "'");
+      context.err().println("rafty: the log is damaged (" + damage.get() + "): run rafty verify "
+        + ShellWord.operand(place));
     }
     if (format.json()) {
       out.println("]" + damage.map(what -> ",\"damage\":" + Json.encode(what)).orElse("") + "}");

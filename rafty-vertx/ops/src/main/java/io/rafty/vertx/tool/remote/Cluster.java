@@ -7,6 +7,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.safecalls.ShellWord;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Reports;
 import io.rafty.vertx.tool.terminal.ToolException;
@@ -172,7 +173,7 @@ public final class Cluster {
 
     private HasGroups(List<Server> servers, GroupList list, Duration timeout) {
       super(ExitCode.USAGE, servers.get(0) + " has groups: choose one, as in --group "
-        + list.leaders().keySet().iterator().next() + "; 'rafty status' lists them");
+        + ShellWord.of(list.leaders().keySet().iterator().next()) + "; 'rafty status' lists them");
       this.servers = servers;
       this.names = List.copyOf(list.leaders().keySet());
       this.leaders = list.leaders();
@@ -236,7 +237,7 @@ public final class Cluster {
         }
       } while (deadline.allowsRetry());
       throw new ToolException(ExitCode.UNAVAILABLE, "the group has no leader, or its members are changing; see 'rafty"
-        + " status --group " + name + "'");
+        + " status --group " + ShellWord.of(name) + "'");
     }
   }
 

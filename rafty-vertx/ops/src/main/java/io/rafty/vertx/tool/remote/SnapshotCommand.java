@@ -1,6 +1,7 @@
 package io.rafty.vertx.tool.remote;
 
 import io.rafty.vertx.Member;
+import io.rafty.vertx.safecalls.ShellWord;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.Table;
@@ -44,7 +45,7 @@ public final class SnapshotCommand implements Callable<Integer> {
   public Integer call() {
     ids.stream().filter(id -> id.contains("://")).findFirst().ifPresent(url -> {
       throw new ToolException(ExitCode.USAGE, "'" + url + "' is not the id of a member: to name a server, write"
-        + " --servers " + url);
+        + " --servers " + ShellWord.of(url));
     });
     try {
       return takeIn(options.cluster());
