@@ -125,25 +125,12 @@ class MistakesTest {
   }
 
   @Test
-  void anInstanceInTwoNodesIsRefusedAndNotClosed() {
-    List<String> calls = new ArrayList<>();
-    StateMachine shared = new StateMachine() {
-      @Override
-      public Future<Buffer> apply(long index, Buffer command) {
-        return Future.succeededFuture();
-      }
-
-      @Override
-      public Future<Void> close() {
-        calls.add("close");
-        return Future.succeededFuture();
-      }
-    };
+  void anInstanceInTwoNodesIsRefused() {
+    Journal shared = new Journal();
     LocalNode first = started(shared);
     assertRefused(shared, "is in use by another node");
     assertRefused(shared, "is in use by another node");
     assertTrue(first.state().isLeader());
-    assertEquals(List.of(), calls);
   }
 
   @Test

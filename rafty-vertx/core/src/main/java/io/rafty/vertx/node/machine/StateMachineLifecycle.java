@@ -24,8 +24,6 @@ public final class StateMachineLifecycle {
   private final LogLines lines;
   /** The instances that this node has claimed, and how the next node will find them. */
   private final Map<StateMachine, Use> claimed = new IdentityHashMap<>();
-  /** True if another node uses one of the instances, so that this node must not close them. */
-  private boolean isShared;
 
   public StateMachineLifecycle(StateMachines machines, RaftOptions options, Env env, LogLines lines) {
     this.given = machines;
@@ -58,7 +56,6 @@ public final class StateMachineLifecycle {
     for (StateMachine machine : given.byName().values()) {
       Use before = StateMachineReuseDetector.begin(machine);
       if (before == Use.NOW) {
-        isShared = true;
         return reused(machine, "is in use by another node, or under another name");
       }
       claimed.put(machine, before);
@@ -90,9 +87,6 @@ public final class StateMachineLifecycle {
   public Future<Void> close() {
     claimed.forEach(StateMachineReuseDetector::end);
     claimed.clear();
-    if (isShared) {
-      return Future.succeededFuture();
-    }
     return Future.join(sessions.machines().close().stream().map(closing -> closing
       .onFailure(cause -> lines.trouble("close() of the state machine has failed", cause))).toList())
       .<Void>mapEmpty().otherwiseEmpty();
