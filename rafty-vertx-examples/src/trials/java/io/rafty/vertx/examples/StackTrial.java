@@ -173,7 +173,7 @@ class StackTrial {
 
   @Test
   void thePageNamesTheVersionsThatRun() throws IOException {
-    String page = Files.readString(ROOT.resolve("src-docs/stack.adoc"));
+    String page = Files.readString(ROOT.resolve("src-docs/web-services.adoc"));
     String sources = Files.readString(Path.of("src/trials/java/io/rafty/vertx/examples/StackTrial.java"));
     try (Stream<Path> files = Files.walk(Path.of("stacks"))) {
       for (Path pom : files.filter(file -> file.endsWith("pom.xml")).toList()) {

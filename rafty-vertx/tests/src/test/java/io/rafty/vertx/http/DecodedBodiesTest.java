@@ -55,12 +55,14 @@ class DecodedBodiesTest {
       .setDataFolder(folder.toString()), SERVICE.newMachine()).routes((router, node) -> {
         ServiceNode<Void> service = SERVICE.on(node);
         router.post("/slow").handler(http -> service.serve(http, () ->
-          service.readBody(http, Document.class).onSuccess(body -> decoded.complete()).compose(body -> answer.future())));
+          service.readBody(http, Document.class).onSuccess(body -> decoded.complete())
+            .compose(body -> answer.future())));
         router.post("/fast").handler(http -> service.serve(http, () -> service.readBody(http, Document.class).map("")));
       });
     vertx.deployVerticle(server).await();
     port = server.actualPort();
-    try (SmallShares unused = new SmallShares(4 << 20, 4 << 20)) {
+    SmallShares shares = new SmallShares(4 << 20, 4 << 20);
+    try (shares) {
       Future<Integer> slow = post("/slow", 90_000);
       decoded.future().await();
       assertEquals(503, post("/fast", 90_000).await());
