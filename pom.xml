@@ -39,22 +39,22 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <!-- exec:java runs in the examples alone, also where the library is built along with them -->
     <exec.skip>true</exec.skip>
     <exec.mainClass>io.rafty.vertx.examples.KeyValueExample</exec.mainClass>
-    <vertx.version>5.2.3</vertx.version>
-    <junit.version>5.14.1</junit.version>
+    <vertx.version>5.2.4</vertx.version>
+    <junit.version>6.1.3</junit.version>
     <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <micrometer.version>1.15.12</micrometer.version>
-    <rocksdb.version>10.2.1</rocksdb.version>
-    <jackson-annotations.version>2.21</jackson-annotations.version>
-    <kotlin.version>2.3.0</kotlin.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <!-- The profile 'full' checks the Javadoc comments, together with the other linters. -->
     <javac.doclint>none</javac.doclint>
     <!-- Surefire's own properties. Modules with many tests raise forkCount, since tests mostly wait for elections. -->
@@ -85,10 +85,16 @@
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
-        <artifactId>vertx-stack-depchain</artifactId>
+        <artifactId>vertx-dependencies</artifactId>
         <version>${vertx.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <!-- the newest version that was to be had; only tests and an example use it -->
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-config-yaml</artifactId>
+        <version>5.2.3</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
@@ -122,15 +128,15 @@
       <plugins>
         <plugin>
           <artifactId>maven-clean-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.13.0</version>
+          <version>3.16.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
             <showDeprecation>true</showDeprecation>
@@ -148,7 +154,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.2</version>
+          <version>3.7.0</version>
           <configuration>
             <useModulePath>false</useModulePath>
             <!-- the default order depends on the file system, and may start the longest test last -->
@@ -166,46 +172,68 @@
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
-          <version>3.11.2</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.3</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.3</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.0</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.0</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.asciidoctor</groupId>
           <artifactId>asciidoctor-maven-plugin</artifactId>
-          <version>3.2.0</version>
+          <version>3.3.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <id>tools</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>${maven.compiler.release}</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -248,17 +276,16 @@
         <!-- comments are not demanded where names say all: Checkstyle demands them of public types -->
         <javac.doclint>all,-missing</javac.doclint>
         <lint.folder>${maven.multiModuleProjectDirectory}/.mvn/lint</lint.folder>
-        <!-- Checkstyle and Error Prone: the last versions that run on Java 17 -->
-        <checkstyle.version>12.3.1</checkstyle.version>
-        <errorprone.version>2.42.0</errorprone.version>
-        <nullaway.version>0.12.10</nullaway.version>
+        <checkstyle.version>14.6.0</checkstyle.version>
+        <errorprone.version>2.54.0</errorprone.version>
+        <nullaway.version>0.14.4</nullaway.version>
       </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>properties-maven-plugin</artifactId>
-            <version>1.2.1</version>
+            <version>1.5.0</version>
             <executions>
               <execution>
                 <!-- sets lint.exempt -->
@@ -373,7 +400,7 @@
                   <goal>check</goal>
                 </goals>
                 <configuration>
-                  <bundledSignatures>jdk-unsafe-17</bundledSignatures>
+                  <bundledSignatures>jdk-unsafe-25</bundledSignatures>
                 </configuration>
               </execution>
               <execution>
@@ -583,7 +610,6 @@
         <plugins>
           <plugin>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -646,7 +672,7 @@
           <plugin>
             <groupId>org.sonatype.central</groupId>
             <artifactId>central-publishing-maven-plugin</artifactId>
-            <version>0.10.0</version>
+            <version>0.12.0</version>
             <extensions>true</extensions>
             <configuration>
               <publishingServerId>central</publishingServerId>

@@ -7,11 +7,6 @@ updates:
     groups:
       minor-and-patch:
         update-types: [minor, patch]
-    ignore:
-      # Newer versions of these tools do not run on Java 17.
-      - dependency-name: com.puppycrawl.tools:checkstyle
-        update-types: ['version-update:semver-major']
-      - dependency-name: com.google.errorprone:*
   - package-ecosystem: github-actions
     directory: /
     schedule:

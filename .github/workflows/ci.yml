@@ -22,14 +22,10 @@ concurrency:
 
 jobs:
   verify:
-    name: Verify on Java ${{ matrix.java }}
+    name: Verify
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        java: ['17', '25']
     steps:
       - uses: actions/checkout@v5
         with:
@@ -37,7 +33,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: '25'
           cache: maven
       # .ci/run installs promtool only as root, and would otherwise skip the checks of the alert rules.
       - name: Install promtool
@@ -50,7 +46,7 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: reports-java-${{ matrix.java }}
+          name: reports
           path: '**/target/surefire-reports'
 
   search:
@@ -76,7 +72,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: '17'
+          java-version: '25'
           cache: maven
       # Maven could draw the seed too, but a job that hangs would then not name it.
       - name: Search with new seeds

@@ -87,7 +87,7 @@
         <!-- drops the parent, which would impose its versions of Vert.x, JUnit and Micrometer on applications -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.7.3</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <phase>package</phase>

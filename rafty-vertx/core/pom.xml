@@ -70,7 +70,7 @@
       <!-- not in the profile 'full', because the Kotlin tests that it has compiled also run in later builds -->
       <groupId>org.jetbrains.kotlinx</groupId>
       <artifactId>kotlinx-serialization-core-jvm</artifactId>
-      <version>1.9.0</version>
+      <version>1.13.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -119,7 +119,7 @@
                 </goals>
                 <configuration>
                   <sourceDirs>src/test/kotlin</sourceDirs>
-                  <jvmTarget>17</jvmTarget>
+                  <jvmTarget>25</jvmTarget>
                   <useDaemon>false</useDaemon>
                   <args>
                     <arg>-Xannotation-default-target=first-only</arg>

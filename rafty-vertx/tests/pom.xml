@@ -79,25 +79,25 @@
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
-      <version>1.27.1</version>
+      <version>1.28.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava-testlib</artifactId>
-      <version>33.5.0-jre</version>
+      <version>33.8.0-jre</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.jacoco</groupId>
       <artifactId>org.jacoco.core</artifactId>
-      <version>0.8.13</version>
+      <version>0.8.16</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
-      <version>1.4.1</version>
+      <version>1.5.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -111,7 +111,7 @@
       <!-- ArchUnit brings SLF4J; with this binding it prints nothing, and Vert.x keeps to the logger of the JDK -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
-      <version>2.0.17</version>
+      <version>2.0.20</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -222,7 +222,7 @@
                 </goals>
                 <configuration>
                   <sourceDirs>src/test/kotlin</sourceDirs>
-                  <jvmTarget>17</jvmTarget>
+                  <jvmTarget>25</jvmTarget>
                   <useDaemon>false</useDaemon>
                   <args>
                     <arg>-Xannotation-default-target=first-only</arg>

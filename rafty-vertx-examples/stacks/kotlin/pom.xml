@@ -6,7 +6,7 @@
   <version>1</version>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -19,7 +19,7 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-lang-kotlin-coroutines</artifactId>
-      <version>5.2.3</version>
+      <version>5.2.4</version>
     </dependency>
   </dependencies>
 
@@ -29,9 +29,9 @@
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-maven-plugin</artifactId>
-        <version>2.3.0</version>
+        <version>2.5.0</version>
         <configuration>
-          <jvmTarget>17</jvmTarget>
+          <jvmTarget>25</jvmTarget>
         </configuration>
         <executions>
           <execution>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.0.11</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -14,7 +14,7 @@
   <version>1</version>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <rafty-vertx.version>0.1.0-SNAPSHOT</rafty-vertx.version>
     <!-- Only if Spring Boot would choose an older Netty, as 3.5 and the first releases of 4.0 do -->
     <netty.version>4.2.20.Final</netty.version>
@@ -35,7 +35,7 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-health-check</artifactId>
-      <version>5.2.3</version>
+      <version>5.2.4</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

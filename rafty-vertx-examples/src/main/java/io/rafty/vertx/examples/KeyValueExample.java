@@ -106,11 +106,7 @@ public final class KeyValueExample {
   /** Java 22 to 24 have a console even if the output is redirected, and a method to tell. */
   private static boolean onTerminal() {
     Console console = System.console();
-    try {
-      return console != null && (boolean) Console.class.getMethod("isTerminal").invoke(console);
-    } catch (ReflectiveOperationException e) {
-      return true;
-    }
+    return console != null && console.isTerminal();
   }
 
   private static long show(Vertx vertx, ExampleServers servers, List<RaftOptions> options, PrintStream out) {

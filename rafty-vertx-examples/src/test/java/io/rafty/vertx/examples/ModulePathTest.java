@@ -117,7 +117,7 @@ class ModulePathTest {
   /** Compiles a module of one class. Returns its module path. */
   private String compiled(String descriptor, Path source, String path) throws IOException {
     String classes = folder.resolve("classes").toString();
-    assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-p", path, "-d",
+    assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "25", "-p", path, "-d",
       classes, Files.writeString(folder.resolve("module-info.java"), descriptor).toString(), source.toString()));
     return classes + File.pathSeparator + path;
   }

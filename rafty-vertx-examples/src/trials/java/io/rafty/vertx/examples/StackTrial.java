@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -39,8 +38,8 @@ class StackTrial {
   private static final String TOOLS = """
     mvn() { "$PROJECT/mvnw" -q -B -Dmaven.repo.local="$KEPT/m2" -Dmaven.repo.local.tail="$HOME/.m2/repository" \\
       "$@" >> maven.log 2>&1; }
-    build() { mvn "$@" dependency:3.8.1:build-classpath -Dmdep.outputFile=cp; }
-    run() { "${JAVA:-java}" -XX:TieredStopAtLevel=1 -cp "target/classes:$(cat cp)" "$@"; }
+    build() { mvn "$@" dependency:3.11.0:build-classpath -Dmdep.outputFile=cp; }
+    run() { java -XX:TieredStopAtLevel=1 -cp "target/classes:$(cat cp)" "$@"; }
     """;
 
   @TempDir
@@ -58,7 +57,7 @@ class StackTrial {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"5.1.0", "5.2.3"})
+  @ValueSource(strings = {"5.1.0", "5.2.4"})
   void serversClientAndClusterManagerRunOnVertx(String version) throws IOException {
     List<Integer> ports = FreePorts.take(5);
     in("plain", step("build compile -Dvertx.version=" + version + "; grep -o 'vertx-core-[0-9.]*jar' cp",
@@ -90,21 +89,13 @@ class StackTrial {
 
   @Test
   void virtualThreads() throws IOException {
-    List<Path> jdks = new ArrayList<>();
-    for (String jdk : System.getProperty("rafty.jdks", System.getProperty("java.home")).split(",")) {
-      if (Files.readString(Path.of(jdk, "release")).matches("(?s).*JAVA_VERSION=\"(2[1-9]|[3-9]\\d).*")) {
-        jdks.add(Path.of(jdk, "bin", "java"));
-      }
-    }
-    assumeTrue(!jdks.isEmpty(), "virtual threads need Java 21 or newer: name one in -Drafty.jdks=FOLDER");
-    in("plain", step("build compile; JAVA='" + jdks.get(0) + "' run stack.Styles virtual",
-      "virtual on a VirtualThread"));
+    in("plain", step("build compile; run stack.Styles virtual", "virtual on a VirtualThread"));
   }
 
   @Test
   void springBoot3NeedsANewerNettyAndAnotherImport() throws IOException {
     in("spring", springServers(1), step("""
-      sed -i.old 's/>4.0.11</>3.5.7</' pom.xml
+      sed -i.old 's/>4.2.1</>3.5.7</' pom.xml
       sed -i.old 's/boot.health.contributor/boot.actuate.health/' src/main/java/bookings/RaftConfiguration.java
       mvn package; echo $?""", "0"), step("""
       sed -i.old /netty.version/d pom.xml; mvn clean package -DskipTests
@@ -112,10 +103,10 @@ class StackTrial {
   }
 
   @ParameterizedTest
-  @CsvSource({"4.0.11, -e /netty.version/d", "4.0.0, ''"})
+  @CsvSource({"4.2.1, -e /netty.version/d", "4.0.0, ''"})
   void springBoot4NeedsANewerNettyOnlyInEarlyReleases(String version, String withoutNetty) throws IOException {
     in("spring", step("""
-      sed -i.old %s -e 's/>4.0.11</>%s</' pom.xml; build package; echo $?
+      sed -i.old %s -e 's/>4.2.1</>%s</' pom.xml; build package; echo $?
       grep -o 'spring-boot-[0-9.]*jar' cp""".formatted(withoutNetty, version), "0\nspring-boot-" + version + ".jar"));
   }
 

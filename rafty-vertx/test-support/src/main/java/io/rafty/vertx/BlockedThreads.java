@@ -43,7 +43,7 @@ public final class BlockedThreads implements BeforeAllCallback, AfterEachCallbac
   @Override
   public void beforeAll(ExtensionContext context) {
     context.getRoot().getStore(ExtensionContext.Namespace.create(BlockedThreads.class))
-      .getOrComputeIfAbsent("end of the run", key -> (AutoCloseable) () -> fail(context));
+      .computeIfAbsent("end of the run", key -> (AutoCloseable) () -> fail(context));
   }
 
   @Override

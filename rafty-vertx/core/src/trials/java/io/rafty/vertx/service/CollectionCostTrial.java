@@ -241,8 +241,8 @@ class CollectionCostTrial {
     for (String name : operations.keySet()) {
       double[] large = measure(name, 10 * SIZE);
       double[] small = measure(name, SIZE);
-      System.out.printf("%-44s %9.2f %9.2f %6.0f %9.2f %6.0f%n", name, small[0], large[0], large[0] / small[0], large[1],
-        large[1] / small[1]);
+      System.out.printf("%-44s %9.2f %9.2f %6.0f %9.2f %6.0f%n", name, small[0], large[0], large[0] / small[0],
+        large[1], large[1] / small[1]);
     }
   }
 }

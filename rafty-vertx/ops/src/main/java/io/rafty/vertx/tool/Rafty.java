@@ -77,7 +77,7 @@ public final class Rafty {
     System.exit(run(ToolContext.real(), args));
   }
 
-  /** Java 24 and later print warnings when Netty uses sun.misc.Unsafe. */
+  /** The JVM prints warnings when Netty uses sun.misc.Unsafe. */
   static void avoidUnsafe() {
     System.setProperty("io.netty.noUnsafe", "true");
   }

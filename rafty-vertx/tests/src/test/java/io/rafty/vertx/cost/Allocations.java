@@ -26,7 +26,7 @@ final class Allocations {
     for (int i = 0; i < REQUESTS; i++) {
       request.send(i);
     }
-    long[] threads = Arrays.stream(THREADS.getAllThreadIds()).filter(id -> id != Thread.currentThread().getId())
+    long[] threads = Arrays.stream(THREADS.getAllThreadIds()).filter(id -> id != Thread.currentThread().threadId())
       .toArray();
     long[] bytes = new long[REQUESTS];
     long before = allocated(threads);
