@@ -28,7 +28,8 @@ class StarterPageBrowserTest {
   private static final String SECRET = "made-up-secret-of-this-test-for-";
   private static final String HOST = "localhost";
   private static final String VISIBLE_BUTTONS =
-    "[...document.querySelectorAll('button')].filter(each => each.checkVisibility()).map(each => each.innerText).join()";
+    "[...document.querySelectorAll('button')].filter(each => each.checkVisibility())"
+      + ".map(each => each.innerText).join()";
 
   private final Vertx vertx = Vertx.vertx();
   private final HttpClient client = vertx.createHttpClient();
@@ -101,7 +102,8 @@ class StarterPageBrowserTest {
     assertTrue(browser.text("#summary").endsWith("1 of 1 server responds"), browser.text("#summary"));
     browser.look(360, 640, false);
     assertEquals(true, browser.evaluate("[...document.querySelectorAll('#handlers td')].every(cell =>"
-      + " cell.checkVisibility() && cell.getBoundingClientRect().right <= 360 && cell.scrollWidth <= cell.clientWidth)"));
+      + " cell.checkVisibility() && cell.getBoundingClientRect().right <= 360"
+      + " && cell.scrollWidth <= cell.clientWidth)"));
     browser.pictures("starter", "light", "phone");
     assertEquals(List.of(), browser.errors());
   }

@@ -41,14 +41,14 @@ public final class Internals {
   /** True if the value is {@code true}, a number other than 0, a collection with elements, or any other object. */
   public static boolean isSet(@Nullable Object root, String path) {
     Object value = get(root, path);
-    if (value instanceof Boolean flag) {
-      return flag;
-    } else if (value instanceof Number number) {
-      return number.longValue() != 0;
-    } else if (value instanceof Collection<?> elements) {
-      return !elements.isEmpty();
-    }
-    return value instanceof Map<?, ?> entries ? !entries.isEmpty() : value != null;
+    return switch (value) {
+      case null -> false;
+      case Boolean flag -> flag;
+      case Number number -> number.longValue() != 0;
+      case Collection<?> elements -> !elements.isEmpty();
+      case Map<?, ?> entries -> !entries.isEmpty();
+      default -> true;
+    };
   }
 
   /** Returns the number at the end of the path; 0 if there is no value. */

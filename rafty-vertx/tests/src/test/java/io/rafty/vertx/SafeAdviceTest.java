@@ -58,7 +58,8 @@ class SafeAdviceTest {
   }
 
   private static Stream<String> unquoted(Object file, String source) {
-    return UNQUOTED.matcher(source.replaceAll("\"\\s*\\+\\s*\"", "")).results().map(found -> file + ": " + found.group());
+    return UNQUOTED.matcher(source.replaceAll("\"\\s*\\+\\s*\"", "")).results()
+      .map(found -> file + ": " + found.group());
   }
 
   @Test

@@ -94,7 +94,7 @@ final class LeaderBalancer {
         new Offers(count + 1, now + ((FIRST_BACKOFF_TIMEOUTS * timeout) << Math.min(count, MAX_BACKOFF_DOUBLINGS))));
       moving.put(group, now);
     }
-    return groups;
+    return List.copyOf(groups);
   }
 
   private Offers offersOf(String group, String server) {

@@ -40,7 +40,7 @@ record ETagPrecondition(List<String> match, List<String> noneMatch) {
     if (tags.isEmpty() || end < list.length()) {
       throw new MalformedMessageException(name + " must be * or ETags in double quotes, such as \"7\"");
     }
-    return tags;
+    return List.copyOf(tags);
   }
 
   static String tag(long version) {

@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -93,7 +94,7 @@ final class EncodedWrites {
     } catch (IOException e) {
       throw new IllegalArgumentException("the writes cannot be read: " + e.getMessage(), e);
     }
-    return effects;
+    return Collections.unmodifiableList(effects);
   }
 
   private static List<ServiceMetadataChange> apply(JsonParser in, StateStore store, ServiceMetadata metadata,

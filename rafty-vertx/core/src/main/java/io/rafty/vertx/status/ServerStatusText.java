@@ -3,6 +3,7 @@ package io.rafty.vertx.status;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.safecalls.ShellWord;
 import io.rafty.vertx.status.ServerStatus.Condition;
+import java.util.Locale;
 
 /** The status texts of one server. No decision depends on them. */
 record ServerStatusText(Survey survey, String id) {
@@ -74,19 +75,20 @@ record ServerStatusText(Survey survey, String id) {
     return switch (advice) {
       case SEE_FINDING -> "On " + id + ", " + detail + (detail.endsWith(".") ? "" : ".");
       case AWAIT_PHASE -> "Wait for " + id + ", which is " + phase().progress(survey, id).orElseThrow() + ".";
+      case AWAIT_LEADER -> "Wait until the leader has reached " + id + ".";
       case FIX_KEYS -> "Fix the key and secret files of " + id + " (" + detail + "). Until then, do not restart any"
         + " server: it may be unable to rejoin.";
       case FIND_CAUSE_OF_REPAIRS -> "Do not restart any more servers: " + id + " and another server have needed a"
         + " repair for the same cause within an hour (" + survey.reported(id, HealthConditionKind.REPAIRED).orElse("")
         + "). Check that the data folder and any database are on a durable volume.";
-      default -> String.format(template(advice).replace("%s", "%1$s"), id, ShellWord.operand(id));
+      default -> String.format(Locale.ROOT, template(advice).replace("%s", "%1$s"), id, ShellWord.operand(id));
     };
   }
 
   /** Returns the text of the advice, with {@code %s} for the server's id, and {@code %2$s} for it in a command. */
   private static String template(OperatorAdvice advice) {
     return switch (advice) {
-      case NONE, SEE_FINDING, AWAIT_PHASE, FIX_KEYS, FIND_CAUSE_OF_REPAIRS -> "";
+      case NONE, SEE_FINDING, AWAIT_PHASE, AWAIT_LEADER, FIX_KEYS, FIND_CAUSE_OF_REPAIRS -> "";
       case LEAVE_AS_IT_IS -> "Leave %s as it is until you know which cluster is the right one.";
       case REPAIR_IF_DAMAGE_LASTS, KEEP_DAMAGED_DATA -> "Keep %s running while it replaces its damaged files, and check"
         + " its disk. If this persists, see its note, "
@@ -102,7 +104,6 @@ record ServerStatusText(Survey survey, String id) {
       case AWAIT_LOST_ENTRIES -> "Do not stop any server until %s has caught up. Find out whether it has an old copy of"
         + " its data folder, or a disk that loses synced data.";
       case AWAIT_CATCH_UP -> "If %s does not catch up, check its disk, CPU and network.";
-      case AWAIT_LEADER -> "Wait until the leader has reached %s.";
       case CHECK_LINK_TO_LEADER -> "If this persists, check the network and the keys between %s and the leader.";
       case CHECK_REACHABILITY -> "Check that %s runs, and that every server can reach it.";
       case CHECK_SILENT -> "If this persists, check that %s runs, and check its network and keys.";

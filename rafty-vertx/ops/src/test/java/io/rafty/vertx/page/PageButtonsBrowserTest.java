@@ -143,7 +143,8 @@ class PageButtonsBrowserTest {
     assertResultIsInView(FORM);
     browser.pictures("refused", "light", "phone");
     assertEquals(409, browser.evaluate("fetch('../members', {method: 'POST', headers: {'Content-Type':"
-      + " 'application/json'}, body: JSON.stringify({add: [{id: 'c', address: 'localhost:1'}]})}).then(it => it.status)"));
+      + " 'application/json'}, body: JSON.stringify({add: [{id: 'c', address: 'localhost:1'}]})})"
+      + ".then(it => it.status)"));
     browser.evaluate("held.splice(0).forEach(expire => expire())");
     assertEquals("", browser.evaluate(said(FORM)));
   }

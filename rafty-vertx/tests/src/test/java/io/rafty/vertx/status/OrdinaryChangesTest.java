@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.Simulated;
+import io.rafty.vertx.sim.SimCluster;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -52,7 +52,8 @@ class OrdinaryChangesTest {
       Diagnosis diagnosis = Diagnosis.of(own, answers);
       settled = diagnosis.isSettled();
       seen.add(diagnosis.toJson().getString("title") + " / " + diagnosis.status().next());
-      diagnosis.status().servers().forEach(each -> seen.add(each.summary() + " / " + each.detail() + " / " + each.next()));
+      diagnosis.status().servers()
+        .forEach(each -> seen.add(each.summary() + " / " + each.detail() + " / " + each.next()));
     });
   }
 

@@ -150,13 +150,12 @@ public final class ClusterOptionsLoader {
    * is either a duration or a size, or validation rejects it later.
    */
   private static Object typed(String text, @Nullable Object defaultValue) {
-    if (defaultValue instanceof JsonArray) {
-      return new JsonArray(Settings.list(text));
-    } else if (defaultValue instanceof Boolean && text.matches("(?i)true|false")) {
-      return Boolean.valueOf(text);
-    } else if (defaultValue instanceof Number && text.matches("-?\\d{1,18}(\\.0)?")) {
-      return Long.valueOf(text.replace(".0", ""));
-    }
-    return defaultValue instanceof Number && text.matches("\\d+\\.(?!000$)\\d+") ? Double.valueOf(text) : text;
+    return switch (defaultValue) {
+      case JsonArray _ -> new JsonArray(Settings.list(text));
+      case Boolean _ when text.matches("(?i)true|false") -> Boolean.valueOf(text);
+      case Number _ when text.matches("-?\\d{1,18}(\\.0)?") -> Long.valueOf(text.replace(".0", ""));
+      case Number _ when text.matches("\\d+\\.(?!000$)\\d+") -> Double.valueOf(text);
+      case null, default -> text;
+    };
   }
 }

@@ -33,6 +33,7 @@ public final class PendingRequestOrdering {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // a promise identifies its call
   public void end(PendingCall<?, ?> call) {
     bytes -= call.weight() - RaftCall.SMALL;
     Map<String, PendingCall<?, ?>> newest = isCommand(call) ? commands : data;

@@ -201,6 +201,7 @@ final class NodeThreadInbox {
     return request(kind, copied, env.callsAtOnce(), work);
   }
 
+  @SuppressWarnings("ReferenceEquality") // NONE is a marker
   private Future<Buffer> request(RequestKind kind, int copied, boolean atOnce, Work work) {
     Env.Span span = instrumentation.span(kind);
     if (span == Env.Span.NONE) {

@@ -12,7 +12,6 @@ import io.rafty.vertx.session.StateMachineReuseDetector.Use;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -23,7 +22,7 @@ public final class StateMachineLifecycle {
   private final SessionMachine sessions;
   private final LogLines lines;
   /** The instances that this node has claimed, and how the next node will find them. */
-  private final Map<StateMachine, Use> claimed = new IdentityHashMap<>();
+  private final IdentityHashMap<StateMachine, Use> claimed = new IdentityHashMap<>();
 
   public StateMachineLifecycle(StateMachines machines, RaftOptions options, Env env, LogLines lines) {
     this.given = machines;

@@ -107,10 +107,10 @@ public final class LeaderPreference {
     return Comparator.<Member, Boolean>comparing(voter -> health.isHealthy(voter.id()))
       .thenComparing(voter -> !replica.applied().hasDiverged(voter.id()))
       .thenComparing(voter -> canBeCalled(voter.id()))
-      .thenComparing(voter -> health.appliesSlowly(voter.id()) ? -health.applyDelay(voter.id()) : 0)
+      .thenComparingLong(voter -> health.appliesSlowly(voter.id()) ? -health.applyDelay(voter.id()) : 0)
       .thenComparing(voter -> health.fitness(voter.id()), Comparator.reverseOrder())
       .thenComparing(voter -> leader.matchIndex(voter.id()) >= replica.commitIndex())
-      .thenComparing(Member::priority).thenComparing(voter -> leader.matchIndex(voter.id()));
+      .thenComparingInt(Member::priority).thenComparingLong(voter -> leader.matchIndex(voter.id()));
   }
 
   private Stream<Member> voters() {
@@ -137,7 +137,7 @@ public final class LeaderPreference {
     }
     offers.forEach(offer -> notBefore.putIfAbsent(offer, replica.now() + waitFor(offer.reason())));
     Optional<Offer> due = offers.stream().filter(this::isDue).max(Comparator.comparing(Offer::reason).reversed()
-      .thenComparing(offer -> offer.reason() == Reason.PRIORITY ? offer.to().priority() : 0)
+      .thenComparingInt(offer -> offer.reason() == Reason.PRIORITY ? offer.to().priority() : 0)
       .thenComparing(Offer::to, rank()));
     due.ifPresent(offer -> notBefore.put(offer, replica.now() + pauseAfter(offer.reason())));
     return due.map(offer -> offer.to().id());

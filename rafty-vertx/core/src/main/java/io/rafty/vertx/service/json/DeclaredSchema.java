@@ -74,20 +74,22 @@ public final class DeclaredSchema {
     // the members are added afterwards, because they may refer to this type
     types.add(new Schema.Node(kindOf(serializer), members));
     indexes.put(serializer, index);
-    if (serializer instanceof ObjectSerializer record) {
-      recordNames.put(index, record.type().getSimpleName());
-      record.parts().forEach(part -> addMember(index, part.label(), part.storedName(), part.since(), add(part)));
-      for (int i = 0; i < members.size(); i++) {
-        fields.put(new Position(index, i), new DeclaredField(index, i, record));
+    switch (serializer) {
+      case ObjectSerializer record -> {
+        recordNames.put(index, record.type().getSimpleName());
+        record.parts().forEach(part -> addMember(index, part.label(), part.storedName(), part.since(), add(part)));
+        for (int i = 0; i < members.size(); i++) {
+          fields.put(new Position(index, i), new DeclaredField(index, i, record));
+        }
       }
-    } else if (serializer instanceof PolymorphicSerializer sealed) {
-      sealed.kinds().forEach(kind ->
+      case PolymorphicSerializer sealed -> sealed.kinds().forEach(kind ->
         addMember(index, kind.type().getSimpleName(), kind.names().stored(), kind.since(), add(kind.serializer())));
-    } else if (serializer instanceof EnumSerializer constants) {
-      constants.constants().forEach(each -> addMember(index, ((Enum<?>) each.value()).getDeclaringClass()
-        .getSimpleName() + "." + ((Enum<?>) each.value()).name(), each.names().stored(), each.since(), Schema.NO_TYPE));
-    } else {
-      serializer.children().forEach(argument -> members.add(new Schema.Member("", 0, add(argument))));
+      case EnumSerializer constants -> constants.constants().forEach(each -> {
+        Enum<?> constant = (Enum<?>) each.value();
+        addMember(index, constant.getDeclaringClass().getSimpleName() + "." + constant.name(), each.names().stored(),
+          each.since(), Schema.NO_TYPE);
+      });
+      default -> serializer.children().forEach(argument -> members.add(new Schema.Member("", 0, add(argument))));
     }
     KeyOrder order = serializer instanceof SetSerializer set ? set.order()
       : serializer instanceof MapSerializer map ? map.order() : null;

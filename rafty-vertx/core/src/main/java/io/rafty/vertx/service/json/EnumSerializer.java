@@ -53,6 +53,7 @@ final class EnumSerializer implements StringFormSerializer {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // constants are unique
   public boolean isUnchangedByJson(Object value, int version) {
     Constant constant = constants.get(((Enum<?>) value).ordinal());
     return constant.value == value && constant.since <= version;

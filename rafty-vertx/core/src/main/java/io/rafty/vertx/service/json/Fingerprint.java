@@ -73,25 +73,30 @@ public final class Fingerprint {
 
   private long ofJson(@Nullable Object node) {
     long result;
-    if (node instanceof JsonObject object) {
-      result = '{';
-      for (Map.Entry<String, Object> field : object.getMap().entrySet()) {
-        // the getter is slow, and is needed only to convert a value such as a Map or an Instant
-        Object value = field.getValue();
-        result += mix(ofText('"', String.valueOf(field.getKey())),
-          ofJson(value instanceof String || value instanceof Number ? value : object.getValue(field.getKey())));
+    switch (node) {
+      case JsonObject object -> {
+        result = '{';
+        for (Map.Entry<String, Object> field : object.getMap().entrySet()) {
+          // the getter is slow, and is needed only to convert a value such as a Map or an Instant
+          Object value = field.getValue();
+          result += mix(ofText('"', String.valueOf(field.getKey())),
+            ofJson(value instanceof String || value instanceof Number ? value : object.getValue(field.getKey())));
+        }
+        bytes += CONTAINER_BYTES + (long) ENTRY_BYTES * object.size();
       }
-      bytes += CONTAINER_BYTES + (long) ENTRY_BYTES * object.size();
-    } else if (node instanceof JsonArray array) {
-      result = '[';
-      for (int i = 0; i < array.size(); i++) {
-        result = mix(result, ofJson(array.getValue(i)));
+      case JsonArray array -> {
+        result = '[';
+        for (int i = 0; i < array.size(); i++) {
+          result = mix(result, ofJson(array.getValue(i)));
+        }
+        bytes += CONTAINER_BYTES + (long) Long.BYTES * array.size();
       }
-      bytes += CONTAINER_BYTES + (long) Long.BYTES * array.size();
-    } else if (node instanceof Integer || node instanceof Long) {
-      return mix('0', ((Number) node).longValue());
-    } else {
-      return ofText(node instanceof CharSequence ? '"' : ' ', String.valueOf(node));
+      case Integer _, Long _ -> {
+        return mix('0', ((Number) node).longValue());
+      }
+      case null, default -> {
+        return ofText(node instanceof CharSequence ? '"' : ' ', String.valueOf(node));
+      }
     }
     parts.accept(result);
     return result;

@@ -74,6 +74,7 @@ final class RereadCheck {
    * Called after the constructor. Throws a {@link RereadException} if the record has not kept the values. The
    * constructor may still fill in a field whose {@code @Since} version is not active yet.
    */
+  @SuppressWarnings("ReferenceEquality") // the same instance means that the constructor has kept the value
   void after(@Nullable Object[] values, @Nullable String @Nullable [] before, Object record,
              TypeSerializer.Rules rules) {
     for (int i = 0; i < values.length; i++) {
@@ -96,6 +97,7 @@ final class RereadCheck {
    * True if the record has exactly these values. All values except scalars are compared by identity, because the
    * application's {@code equals} may overlook a difference.
    */
+  @SuppressWarnings("ReferenceEquality") // the same instance means that the constructor has kept the value
   boolean keeps(@Nullable Object[] values, Object record) {
     for (int i = 0; i < values.length; i++) {
       Object kept = parts.get(i).get(record);

@@ -36,18 +36,13 @@ public record RuntimeTypeSerializer(Function<Object, TypeSerializer> serializers
 
   @Override
   public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
-    if (value instanceof Optional<?> optional) {
-      write(out, optional.orElse(null), rules);
-    } else if (value instanceof Map<?, ?> map) {
-      writeMap(out, map, false, rules);
-    } else if (value instanceof JsonObject object) {
-      writeMap(out, object.getMap(), true, rules);
-    } else if (value instanceof Collection<?> elements) {
-      writeArray(out, elements, false, rules);
-    } else if (value instanceof JsonArray array) {
-      writeArray(out, array.getList(), true, rules);
-    } else {
-      serializers.apply(value).write(out, value, rules);
+    switch (value) {
+      case Optional<?> optional -> write(out, optional.orElse(null), rules);
+      case Map<?, ?> map -> writeMap(out, map, false, rules);
+      case JsonObject object -> writeMap(out, object.getMap(), true, rules);
+      case Collection<?> elements -> writeArray(out, elements, false, rules);
+      case JsonArray array -> writeArray(out, array.getList(), true, rules);
+      default -> serializers.apply(value).write(out, value, rules);
     }
   }
 

@@ -37,16 +37,16 @@ final class SampleValues {
   }
 
   private static @Nullable Object of(TypeSerializer serializer, int sample, int depth) {
-    if (serializer instanceof ScalarSerializer scalar) {
-      return TEXTS.stream().flatMap(texts -> parse(scalar, texts.get(sample)).stream()).findFirst().orElse(null);
-    } else if (serializer instanceof EnumSerializer constants && !constants.constants().isEmpty()) {
-      return constants.constants().get(sample % constants.constants().size()).value();
-    } else if (serializer instanceof ObjectSerializer record && depth < MAX_DEPTH) {
-      return record.create(ofFields(record, sample, depth + 1));
-    } else if (serializer instanceof PolymorphicSerializer sealed && !sealed.children().isEmpty()) {
-      return of(sealed.children().get(0), sample, depth);
-    }
-    return serializer.empty();
+    return switch (serializer) {
+      case ScalarSerializer scalar ->
+        TEXTS.stream().flatMap(texts -> parse(scalar, texts.get(sample)).stream()).findFirst().orElse(null);
+      case EnumSerializer constants when !constants.constants().isEmpty() ->
+        constants.constants().get(sample % constants.constants().size()).value();
+      case ObjectSerializer record when depth < MAX_DEPTH -> record.create(ofFields(record, sample, depth + 1));
+      case PolymorphicSerializer sealed when !sealed.children().isEmpty() ->
+        of(sealed.children().getFirst(), sample, depth);
+      default -> serializer.empty();
+    };
   }
 
   private static Optional<Object> parse(ScalarSerializer scalar, String text) {

@@ -67,6 +67,7 @@ public final class ValueSizes {
    * Estimates how much the heap grows when {@code value} replaces {@code old}. Fields in which both have the same
    * object are not visited.
    */
+  @SuppressWarnings("ReferenceEquality") // the same instance takes no more heap
   public static long growth(TypeSerializer serializer, @Nullable Object value, @Nullable Object old,
                             ToLongBiFunction<TypeSerializer, Object> containers) {
     if (value == old) {
@@ -117,27 +118,21 @@ public final class ValueSizes {
   }
 
   private static long ofScalar(Object value) {
-    if (value instanceof String text) {
-      return ObjectSizes.string(text);
-    } else if (value instanceof Long number) {
-      return number == number.byteValue() ? 0 : BOXED_LONG;
-    } else if (value instanceof Integer number) {
-      return number == number.byteValue() ? 0 : BOXED_INT;
-    } else if (value instanceof Boolean) {
-      return 0;
-    } else if (value instanceof byte[] bytes) {
-      return ObjectSizes.array(bytes.length);
-    } else if (value instanceof Buffer buffer) {
-      return ObjectSizes.buffer(buffer.length());
-    } else if (value instanceof BigDecimal decimal) {
-      return ObjectSizes.object(2, 16) + (decimal.precision() > 18 ? ofScalar(decimal.unscaledValue()) : 0);
-    } else if (value instanceof BigInteger number) {
-      return ObjectSizes.object(1, 20) + ObjectSizes.array(number.bitLength() / Byte.SIZE + 4);
-    } else if (value instanceof URI uri) {
-      return ObjectSizes.object(16, 8) + COPIES_OF_TEXT * ObjectSizes.string(uri.toString());
-    }
-    return SMALL_OBJECT * (value instanceof ZonedDateTime || value instanceof OffsetDateTime ? 4
-      : value instanceof LocalDateTime ? 3 : 1);
+    return switch (value) {
+      case String text -> ObjectSizes.string(text);
+      case Long number -> number == number.byteValue() ? 0 : BOXED_LONG;
+      case Integer number -> number == number.byteValue() ? 0 : BOXED_INT;
+      case Boolean _ -> 0;
+      case byte[] bytes -> ObjectSizes.array(bytes.length);
+      case Buffer buffer -> ObjectSizes.buffer(buffer.length());
+      case BigDecimal decimal ->
+        ObjectSizes.object(2, 16) + (decimal.precision() > 18 ? ofScalar(decimal.unscaledValue()) : 0);
+      case BigInteger number -> ObjectSizes.object(1, 20) + ObjectSizes.array(number.bitLength() / Byte.SIZE + 4);
+      case URI uri -> ObjectSizes.object(16, 8) + COPIES_OF_TEXT * ObjectSizes.string(uri.toString());
+      case ZonedDateTime _, OffsetDateTime _ -> 4 * SMALL_OBJECT;
+      case LocalDateTime _ -> 3 * SMALL_OBJECT;
+      case null, default -> SMALL_OBJECT;
+    };
   }
 
   private static long ofJson(@Nullable Object node) {

@@ -166,7 +166,7 @@ abstract class BTreeView extends AbstractMap<Object, @Nullable Object>
 
   @Override
   public boolean containsKey(Object key) {
-    return getOrDefault(key, CollectionChange.ABSENT) != CollectionChange.ABSENT;
+    return !CollectionChange.isAbsent(getOrDefault(key, CollectionChange.ABSENT));
   }
 
   @Override

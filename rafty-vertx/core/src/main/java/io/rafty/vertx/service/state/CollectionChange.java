@@ -15,6 +15,11 @@ record CollectionChange(Operation operation, StoredCollection target, Object key
   /** The previous value of a key that was not in its map. */
   static final Object ABSENT = new Object();
 
+  @SuppressWarnings("ReferenceEquality") // a marker, which no equals of the application may be asked about
+  static boolean isAbsent(@Nullable Object value) {
+    return value == ABSENT;
+  }
+
   /** The kinds of changes, with their names in the log. */
   enum Operation {
     PUT("put"), REMOVE("remove"), SET("set"), INSERT("insert"), DELETE("delete"), DELETE_ALL("deleteAll"),

@@ -25,16 +25,13 @@ final class KeyRanks {
 
   /** Returns the rank of a key. Throws a {@link ClassCastException} if the key's class is not supported. */
   static long of(Object key) {
-    if (key instanceof Long number) {
-      return number;
-    } else if (key instanceof Integer number) {
-      return number;
-    } else if (key instanceof String text) {
-      return ofPrefix(text);
-    } else if (key instanceof UUID id) {
-      return id.getMostSignificantBits();
-    }
-    return ((Instant) key).getEpochSecond();
+    return switch (key) {
+      case Long number -> number;
+      case Integer number -> number;
+      case String text -> ofPrefix(text);
+      case UUID id -> id.getMostSignificantBits();
+      default -> ((Instant) key).getEpochSecond();
+    };
   }
 
   /** Uses one byte for each of the first 8 characters. A character that does not fit into a byte ends the prefix. */

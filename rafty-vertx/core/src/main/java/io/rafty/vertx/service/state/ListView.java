@@ -51,6 +51,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
 
   /** Ignores a write of the same element: a sort sets every element, but only moved elements need to be logged. */
   @Override
+  @SuppressWarnings("ReferenceEquality") // equal elements may differ in their stored form
   public Object set(int index, Object element) {
     stored.requireWritable();
     Object old = stored.get(index);

@@ -122,7 +122,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   @Override
   public Object getOrDefault(Object key, Object otherwise) {
     Object value = key == null ? CollectionChange.ABSENT : entries().getOrDefault(key, CollectionChange.ABSENT);
-    return value == CollectionChange.ABSENT ? otherwise : isolatedValue(value);
+    return CollectionChange.isAbsent(value) ? otherwise : isolatedValue(value);
   }
 
   @Override
@@ -135,7 +135,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     Object safeKey = stored.serializer.store().elementCopies().safeKey(stored.serializer, key);
     checkTie(key);
     Object old = stored.find(safeKey);
-    Object previous = old == CollectionChange.ABSENT ? null : isSet() ? old
+    Object previous = CollectionChange.isAbsent(old) ? null : isSet() ? old
       : stored.serializer.transfer().previous(stored.serializer, old);
     if (isSet()) {
       stored.serializer.transfer().watch(stored, safeKey, key, true);

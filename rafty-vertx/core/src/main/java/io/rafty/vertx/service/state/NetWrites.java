@@ -53,7 +53,7 @@ final class NetWrites {
       } else if (!hasInexactKeys(span.last)) {
         net.add(span.last);
       } else {
-        if (span.first.old() != CollectionChange.ABSENT) {
+        if (!CollectionChange.isAbsent(span.first.old())) {
           net.add(new CollectionChange(CollectionChange.Operation.REMOVE, span.last.target(), span.first.key(), null,
             span.first.old()));
         }

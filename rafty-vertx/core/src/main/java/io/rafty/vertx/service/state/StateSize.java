@@ -113,7 +113,7 @@ final class StateSize {
 
   private long deltaOfPut(StateCollectionSerializer serializer, Object key, @Nullable Object value,
     @Nullable Object old) {
-    return old == CollectionChange.ABSENT ? ofEntry(serializer, key, value) : ofReplacement(serializer, value, old);
+    return CollectionChange.isAbsent(old) ? ofEntry(serializer, key, value) : ofReplacement(serializer, value, old);
   }
 
   private long ofEntry(StateCollectionSerializer serializer, Object key, @Nullable Object value) {
@@ -190,10 +190,11 @@ final class StateSize {
    * Estimates the heap that a handler's write retains while it can still be undone. Collections within the value count
    * as 0, because they may still change.
    */
+  @SuppressWarnings("ReferenceEquality") // the same instance takes no more heap
   static long ofUndoRecord(CollectionChange write) {
     StateCollectionSerializer serializer = write.target().serializer;
     long bytes = 2 * JDK_ENTRY;
-    if (write.operation() == CollectionChange.Operation.PUT && write.old() == CollectionChange.ABSENT) {
+    if (write.operation() == CollectionChange.Operation.PUT && CollectionChange.isAbsent(write.old())) {
       bytes += ValueSizes.of(serializer.key(), write.key(), (nested, container) -> 0);
     }
     if (write.value() == null || write.value() == write.old()
@@ -201,7 +202,7 @@ final class StateSize {
       return bytes;
     }
     // a new record usually shares most of its fields with the record that it replaces
-    Object shared = write.old() == CollectionChange.ABSENT || write.value() instanceof String ? null : write.old();
+    Object shared = CollectionChange.isAbsent(write.old()) || write.value() instanceof String ? null : write.old();
     return bytes + Math.max(0,
       ValueSizes.growth(serializer.element(), write.value(), shared, (nested, container) -> 0));
   }
@@ -219,7 +220,7 @@ final class StateSize {
     for (CollectionChange write : writes) {
       long delta = delta(write);
       boolean replaces = write.operation() == CollectionChange.Operation.SET
-        || (write.operation() == CollectionChange.Operation.PUT && write.old() != CollectionChange.ABSENT);
+        || (write.operation() == CollectionChange.Operation.PUT && !CollectionChange.isAbsent(write.old()));
       bytes += replaces && !exactly && delta <= SAME_SIZE_BYTES ? Math.min(0, delta) : delta;
       forEachNested(write.target(), write.value(), created::add);
     }

@@ -96,6 +96,7 @@ final class StoredIndex {
    * Returns the index content for the map's current tree. That content may be out of date. Damaged content is replaced
    * between two handlers, and is then built again.
    */
+  @SuppressWarnings("ReferenceEquality") // clearing a map replaces its tree
   IndexContent content() {
     StoredMap map = content.map.isLive() ? content.map : definition.mapIn(store.state());
     if (content.source != map.entries()) {
@@ -110,6 +111,7 @@ final class StoredIndex {
     return content;
   }
 
+  @SuppressWarnings("ReferenceEquality") // clearing a map replaces its tree
   private void followNewTree(StoredMap map) {
     IndexContent old = content;
     if (cleared != null && cleared.source == map.entries()) {

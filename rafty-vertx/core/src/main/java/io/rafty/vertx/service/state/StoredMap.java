@@ -57,7 +57,7 @@ final class StoredMap extends StoredCollection {
 
   /** {@code old} is the result of {@link #find}. As in a {@code TreeMap}, a stored key is kept. */
   void put(Object key, @Nullable Object value, @Nullable Object old) {
-    Object kept = old == CollectionChange.ABSENT || serializer.order().isExact() ? key
+    Object kept = CollectionChange.isAbsent(old) || serializer.order().isExact() ? key
       : Objects.requireNonNullElse(storedKey(key), key);
     write(new CollectionChange(CollectionChange.Operation.PUT, this, kept, value, old), () -> entries.put(kept, value));
   }
@@ -116,14 +116,14 @@ final class StoredMap extends StoredCollection {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // clear() has recorded a map of this type
+  @SuppressWarnings("ReferenceEquality") // the key may have changed, so only its identity finds it
   void undo(CollectionChange write) {
     if (write.operation() == CollectionChange.Operation.CLEAR) {
       entries = (BTreeMap) Objects.requireNonNull(write.old());
       return;
     }
     saveForSnapshot(write.key());
-    if (write.old() == CollectionChange.ABSENT) {
+    if (CollectionChange.isAbsent(write.old())) {
       int size = entries.size();
       entries.remove(write.key());
       if (entries.size() == size) {
@@ -155,7 +155,7 @@ final class StoredMap extends StoredCollection {
     if (write.operation() == CollectionChange.Operation.CLEAR) {
       return ((Map<Object, @Nullable Object>) Objects.requireNonNull(write.old())).values().iterator();
     }
-    return Collections.<@Nullable Object>singleton(write.old() == CollectionChange.ABSENT ? null : write.old())
+    return Collections.<@Nullable Object>singleton(CollectionChange.isAbsent(write.old()) ? null : write.old())
       .iterator();
   }
 

@@ -211,6 +211,7 @@ final class StoredSequence extends StoredCollection {
     head = 0;
   }
 
+  @SuppressWarnings("ReferenceEquality") // compares instances, not their content
   private void saveForSnapshot(int position, int count) {
     if (serializer.store().frozen(this) instanceof FrozenElements frozen && frozen.content.array == array) {
       frozen.save(position, count);
@@ -262,6 +263,7 @@ final class StoredSequence extends StoredCollection {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // compares instances, not their content
   boolean isSameSlot(Object one, Object other) {
     return one == other;
   }

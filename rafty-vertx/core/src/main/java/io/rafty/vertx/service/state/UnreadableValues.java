@@ -52,6 +52,7 @@ public final class UnreadableValues implements ValueHooks {
    * with an unreadable element. A snapshot could not read that element through the wrapper.
    */
   @Override
+  @SuppressWarnings("ReferenceEquality") // another instance means that the constructor has copied the value
   public Object constructed(ObjectSerializer type, @Nullable Object[] values, Object record) {
     if (!mayExist()) {
       return record;
