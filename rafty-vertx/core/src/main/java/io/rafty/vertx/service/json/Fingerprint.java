@@ -91,8 +91,8 @@ public final class Fingerprint {
         }
         bytes += CONTAINER_BYTES + (long) Long.BYTES * array.size();
       }
-      case Integer _, Long _ -> {
-        return mix('0', ((Number) node).longValue());
+      case Number whole when whole instanceof Integer || whole instanceof Long -> {
+        return mix('0', whole.longValue());
       }
       case null, default -> {
         return ofText(node instanceof CharSequence ? '"' : ' ', String.valueOf(node));
