@@ -12,6 +12,12 @@ import java.util.random.RandomGenerator;
  */
 public final class FieldRun {
 
+  /** The faults that a test can combine, because a random run rarely does. */
+  enum Fault {
+    SATURATED_LINKS, NARROW_LINKS, NARROW_LINKS_OF_LEADER, SLOW_APPLY, LEADER_HANGS, FOLLOWER_HANGS, LEADER_STALLS,
+    OLD_IMAGE
+  }
+
   private static final long TIME_TO_LIVE_MICROS = 5_000_000;
 
   private final SimCluster cluster;
@@ -43,9 +49,14 @@ public final class FieldRun {
 
   /** Returns the faults that were played. Throws a {@link Violation} if an invariant is broken. */
   public static List<String> run(long seed, Plant plant) {
+    return run(seed, plant, List.of());
+  }
+
+  /** Plays these faults under load, or random ones if there are none. */
+  static List<String> run(long seed, Plant plant, List<Fault> script) {
     FieldRun run = new FieldRun(seed, plant);
     try {
-      run.play();
+      run.play(script);
       return run.troubles;
     } catch (Violation broken) {
       String seen = broken.getMessage().substring(broken.invariant().length() + 2).lines().findFirst().orElse("");
@@ -57,18 +68,23 @@ public final class FieldRun {
     }
   }
 
-  private void play() {
+  private void play(List<Fault> script) {
     sites.forEach(Site::start);
     cluster.run(3_000);
     new TrueStatus(cluster, sites, load).keepAsking();
     // a quiet cluster has no writes that would reveal what is broken
-    boolean quiet = random.nextInt(4) == 0;
-    for (int left = 1 + random.nextInt(3); left > 0; left--) {
+    boolean quiet = script.isEmpty() && random.nextInt(4) == 0;
+    int faults = script.isEmpty() ? 1 + random.nextInt(3) : script.size();
+    for (int i = 0; i < faults; i++) {
       if (!quiet) {
         load.begin();
       }
       cluster.run(random.nextInt(4_000));
-      trouble();
+      if (script.isEmpty()) {
+        trouble();
+      } else {
+        trouble(script.get(i));
+      }
     }
     cluster.run(quiet ? 6_000 : 0);
     load.begin();
@@ -83,14 +99,30 @@ public final class FieldRun {
       case 0 -> tell(List.of(site), "dies").forEach(Site::die);
       case 1, 2 -> tell(List.of(site), "has disks that stall for ever").forEach(Site::stall);
       case 3 -> tell(List.of(site), "hangs in apply").forEach(Site::hang);
-      case 4 -> {
-        long micros = 2_000 + random.nextLong(40_000);
-        tell(some, "takes " + micros / 1000 + " ms to apply").forEach(each -> each.applyIn(micros));
-      }
-      case 5, 6 -> narrow(some);
+      case 4 -> slowDown(some, 2_000 + random.nextLong(40_000));
+      case 5, 6 -> narrow(some, random.nextDouble(0.5, 2));
       case 7 -> move(site);
       default -> setBack(any);
     }
+  }
+
+  private void trouble(Fault fault) {
+    Site leader = sites.stream().filter(this::leads).findFirst().orElse(sites.getFirst());
+    Site follower = sites.stream().filter(site -> site != leader && site.healthy()).findFirst().orElseThrow();
+    switch (fault) {
+      case SATURATED_LINKS -> narrow(sites, random.nextDouble(0.5, 0.7));
+      case NARROW_LINKS -> narrow(sites, random.nextDouble(0.5, 2));
+      case NARROW_LINKS_OF_LEADER -> narrow(List.of(leader), random.nextDouble(0.5, 2));
+      case SLOW_APPLY -> slowDown(sites, 10_000 + random.nextLong(32_000));
+      case LEADER_HANGS -> tell(List.of(leader), "hangs in apply").forEach(Site::hang);
+      case FOLLOWER_HANGS -> tell(List.of(follower), "hangs in apply").forEach(Site::hang);
+      case LEADER_STALLS -> tell(List.of(leader), "has disks that stall for ever").forEach(Site::stall);
+      case OLD_IMAGE -> setBack(follower);
+    }
+  }
+
+  private void slowDown(List<Site> victims, long micros) {
+    tell(victims, "takes " + micros / 1000 + " ms to apply").forEach(each -> each.applyIn(micros));
   }
 
   private boolean leads(Site site) {
@@ -105,9 +137,9 @@ public final class FieldRun {
     return victims;
   }
 
-  /** Limits the bandwidth of the victims' links to between half and twice of what the load needs. */
-  private void narrow(List<Site> victims) {
-    long bytes = (long) (Load.PER_SECOND * Load.BYTES * random.nextDouble(0.5, 2));
+  /** Limits the bandwidth of the victims' links to this multiple of what the load needs. */
+  private void narrow(List<Site> victims, double share) {
+    long bytes = (long) (Load.PER_SECOND * Load.BYTES * share);
     tell(victims, "has links of " + bytes / 125 + " kbit/s").forEach(each -> each.carry(bytes));
     for (Site from : sites) {
       sites.stream().filter(to -> victims.contains(from) || victims.contains(to))

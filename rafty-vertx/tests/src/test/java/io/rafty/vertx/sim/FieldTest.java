@@ -1,10 +1,12 @@
 package io.rafty.vertx.sim;
 
-import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,15 +23,20 @@ class FieldTest {
   }
 
   /**
-   * These seeds cover a load that exceeds the links, state machines that hang while links are saturated or followers
-   * are slow, and a backlog that a new leader inherits. If a seed no longer produces its faults, find a seed that does.
+   * These combinations cover a load that exceeds the links, state machines that hang while links are saturated or
+   * followers are slow, and a backlog that a new leader inherits.
    */
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {"518 | each has links of 1[0-3].*",
-    "1112 | each has links of 1[0-3].*leader . hangs.*", "629 | leader . has links.*old image.*leader . hangs.*",
-    "215 | . hangs.*, . hangs.*", "599 | each has links.*leader . has disks that stall.*",
-    "8 | each takes .. ms to apply.*leader . hangs.*"})
-  void theInvariantsHoldInRareCombinationsOfProblems(long seed, String troubles) {
-    assertLinesMatch(List.of(troubles), List.of(String.join(", ", FieldRun.run(seed, Plant.NONE))));
+  @CsvSource(delimiter = '|', value = {"SATURATED_LINKS | each has links of 1[0-3].*",
+    "SATURATED_LINKS LEADER_HANGS | each has links of 1[0-3].*leader . hangs.*",
+    "NARROW_LINKS_OF_LEADER OLD_IMAGE LEADER_HANGS | leader . has links.*old image.*leader . hangs.*",
+    "FOLLOWER_HANGS FOLLOWER_HANGS | . hangs.*, . hangs.*",
+    "NARROW_LINKS LEADER_STALLS | each has links.*leader . has disks that stall.*",
+    "SLOW_APPLY LEADER_HANGS | each takes .. ms to apply.*leader . hangs.*"})
+  void theInvariantsHoldInRareCombinationsOfProblems(String faults, String played) {
+    List<FieldRun.Fault> script = Stream.of(faults.split(" ")).map(FieldRun.Fault::valueOf).toList();
+    // a fault may be impossible at its moment, for example without a leader, so the next seed is tried then
+    assertTrue(LongStream.range(0, 20).mapToObj(seed -> String.join(", ", FieldRun.run(seed, Plant.NONE, script)))
+      .anyMatch(troubles -> troubles.matches(played)));
   }
 }
