@@ -84,6 +84,21 @@ class ClientOrderTest {
     assertEquals(OverloadCause.UPGRADE, assertInstanceOf(RejectedException.class, early.cause()).overloadCause());
   }
 
+  /** With a newer index, a cluster that has forgotten the session would apply the command after the later one. */
+  @Test
+  void anExpiredCommandKeepsItsIndexBehindALaterOne() {
+    play(message -> message.body().toString().equals("a") ? PlayedWorld.rejected(message, 410, "KEY_EXPIRED", "", "900")
+      : PlayedWorld.result(message, "done", "900"));
+    Future<Buffer> early = send("a");
+    Future<Buffer> later = send("b");
+    world.run();
+
+    assertTrue(later.succeeded());
+    assertInstanceOf(RejectedException.class, early.cause());
+    assertEquals(1, world.arrived.stream().filter(each -> each.message().body().toString().equals("a"))
+      .map(each -> PlayedWorld.since(each.message())).distinct().count());
+  }
+
   @Test
   void aCommandThatHasOnlyWaitedFailsWithTheReasonOfTheWait() {
     play(message -> overloaded(message, OverloadCause.LOAD));

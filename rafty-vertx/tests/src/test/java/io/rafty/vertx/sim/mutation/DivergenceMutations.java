@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 /** Planted bugs in the stop of a replica that differs from a majority. */
 final class DivergenceMutations {
 
-  private static final CoreTestTrial PROOF =
-    new CoreTestTrial("divergence/OutvotingTest", "nobodyIsOutvotedWithoutProof", "no stop without proof");
+  private static final UnitTestTrial PROOF =
+    new UnitTestTrial("divergence/OutvotingTest", "nobodyIsOutvotedWithoutProof", "no stop without proof");
   private static final String ONLY_WRONG = "only outvoted replicas stop";
   private static final String NO_SERVICE = "a stopped replica serves nothing";
   private static final String COMPARISON = "divergence/ReplicaComparison";

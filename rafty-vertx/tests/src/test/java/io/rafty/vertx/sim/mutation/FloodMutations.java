@@ -7,10 +7,10 @@ import java.util.List;
 /** Planted bugs that give a caller a false outcome when many requests are open. */
 final class FloodMutations {
 
-  private static final CoreTestTrial RANDOM_REQUESTS =
-    new CoreTestTrial("node/commands/RandomRequestsTest", "eachCallerIsToldTheTruthInTime", TrueOutcomes.NAME);
-  private static final CoreTestTrial OUTAGES =
-    new CoreTestTrial("node/commands/RandomRequestsTest", "eachCallerIsToldTheTruthDuringOutages", TrueOutcomes.NAME);
+  private static final UnitTestTrial RANDOM_REQUESTS =
+    new UnitTestTrial("node/commands/RandomRequestsTest", "eachCallerIsToldTheTruthInTime", TrueOutcomes.NAME);
+  private static final UnitTestTrial OUTAGES =
+    new UnitTestTrial("node/commands/RandomRequestsTest", "eachCallerIsToldTheTruthDuringOutages", TrueOutcomes.NAME);
   private static final String TABLE = "node/commands/RequestTable";
 
   private FloodMutations() {

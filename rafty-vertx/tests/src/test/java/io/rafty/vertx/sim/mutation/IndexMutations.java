@@ -5,7 +5,7 @@ import java.util.List;
 /** Planted bugs in the indexes of a service. */
 final class IndexMutations {
 
-  private static final CoreTestTrial BUILDS = new CoreTestTrial("service/RandomIndexesTest",
+  private static final UnitTestTrial BUILDS = new UnitTestTrial("service/RandomIndexesTest",
     "writesAndRollbacksDuringABuildLeaveTheIndexEqualToAScan", "each lookup equals a scan");
   private static final String CONTENT = "service/state/IndexContent";
 

@@ -15,8 +15,8 @@ final class KeyMutations {
   private static final String SOURCE = "Guarantees";
   private static final String QUOTA = "node/limits/KeyQuota";
   private static final String SWITCH = "node/machine/KeyDigestSwitch";
-  private static final CoreTestTrial MODEL =
-    new CoreTestTrial("session/KeyDigestsTest", "aKeyIsKnownForItsTimeoutAndLittleLonger", "keys are remembered");
+  private static final UnitTestTrial MODEL =
+    new UnitTestTrial("session/KeyDigestsTest", "aKeyIsKnownForItsTimeoutAndLittleLonger", "keys are remembered");
 
   private KeyMutations() {
   }

@@ -34,9 +34,9 @@ final class OrderMutations {
       edit("A node renews an expired command behind a later one", SOURCE, TABLE,
         "request.isOrdered() && request.rejected == request.attempts - 1", "false", CallerOrder.NAME)
         .by(OrderRun::faults),
-      edit("A client renews an expired command behind a later one", SOURCE, CLIENT,
-        "return number.value < highestSent || isOvertaken(number);", "return false;", CallerOrder.NAME)
-        .by(OrderRun::faults),
+      new UnitTestTrial("client/ClientOrderTest", "anExpiredCommandKeepsItsIndexBehindALaterOne", CallerOrder.NAME)
+        .catches("A client renews an expired command behind a later one", CLIENT,
+          "return number.value < highestSent || isOvertaken(number);", "return false;"),
       edit("A leader does not wait for a missing command", SOURCE, SEQUENCER,
         "return envelope.predecessor() <= passed;", "return true;", OrderRun.PROGRESS).by(OrderRun::handovers),
       edit("A leader takes a copy of a command in its log for late", SOURCE, SEQUENCER,

@@ -5,9 +5,9 @@ import java.util.List;
 /** Planted bugs in the numbers that follow a restore or a recovery. */
 final class RestoreMutations {
 
-  private static final CoreTestTrial RESTORES = new CoreTestTrial("service/RaisedNumbersTest", "noNumberIsRepeated",
+  private static final UnitTestTrial RESTORES = new UnitTestTrial("service/RaisedNumbersTest", "noNumberIsRepeated",
     "no number repeats");
-  private static final CoreTestTrial SERVERS = new CoreTestTrial("session/NumberFloorTest", "allServersAgree",
+  private static final UnitTestTrial SERVERS = new UnitTestTrial("session/NumberFloorTest", "allServersAgree",
     "all servers have the same numbers");
 
   private RestoreMutations() {
