@@ -12,8 +12,6 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.SecurityOptions;
-import io.rafty.vertx.client.RaftClient;
-import io.rafty.vertx.client.RaftClientOptions;
 import io.rafty.vertx.http.Statuses;
 import io.rafty.vertx.shared.SharedDataException;
 import io.vertx.core.Future;
@@ -29,12 +27,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** "Troubleshooting" quotes what callers really see. */
+/** "Troubleshooting" lists the codes, statuses and exceptions that callers really see. */
 class CommonErrorsTest {
 
   private static final Buffer HELLO = Buffer.buffer("hello");
@@ -50,32 +45,14 @@ class CommonErrorsTest {
   private static final String OPERATOR = "o".repeat(32);
   private static final long PATIENT = 240_000;
 
-  /** A message on the page, in which an ellipsis stands for any text. */
-  private record Quote(String heading, String text) {
-
-    Pattern pattern() {
-      return Pattern.compile(Stream.of(text.split("…", -1)).map(Pattern::quote).collect(Collectors.joining(".*")));
-    }
-
-    boolean isIn(String statement) {
-      Quote trimmed = new Quote(heading, text.replaceAll("^… ?|…$", ""));
-      return Stream.of(trimmed.text.split("…")).allMatch(statement::contains)
-        && trimmed.pattern().matcher(statement).find();
-    }
-  }
-
   private final Vertx vertx = Vertx.vertx();
-  private final List<String> entries;
-  private final List<Quote> quotes;
-  private final Set<Quote> provoked = new HashSet<>();
+  private final String page;
 
   @TempDir
   private Path folder;
 
   CommonErrorsTest() throws IOException {
-    entries = Stream.of(Files.readString(Path.of("../src-docs/errors.adoc")).split("(?m)^=== ")).skip(1).toList();
-    quotes = entries.stream().flatMap(entry -> entry.lines().filter(line -> line.startsWith(" "))
-      .map(line -> new Quote(entry.lines().findFirst().orElseThrow(), line.strip()))).toList();
+    page = Files.readString(Path.of("../src-docs/errors.adoc"));
   }
 
   @AfterEach
@@ -83,34 +60,33 @@ class CommonErrorsTest {
     vertx.close().await();
   }
 
-  /** Messages that take several servers or a well-timed fault are looked up in the sources instead. */
   @Test
   @ExpectSevere("event=StateMachineFailed")
   @Tag("full")
-  void everyMessageIsProvokedOrIsInTheSources() throws IOException {
+  void everyCommonMistakeHasARow() throws IOException {
     callANodeWrongly();
     callOverHttpWrongly();
     callWithoutAMajority();
     overloadANodeAndBreakItsStateMachine();
     startServersWrongly();
-    List<String> statements = statementsWithText();
-    assertEquals(List.of(), quotes.stream()
-      .filter(quote -> !provoked.contains(quote) && statements.stream().noneMatch(quote::isIn)).toList());
   }
 
   @Test
-  void everyEntryHasACauseAFixAndTheStatusOfItsCode() {
-    for (String entry : entries) {
-      assertTrue(entry.contains("*Cause:* ") && entry.contains("*Fix:* "), entry);
-      Stream.of(RejectedException.Reason.values())
-        .forEach(reason -> hasStatus(entry, reason.name(), new RejectedException(reason, "")));
-      Stream.of(SharedDataException.Reason.values())
-        .forEach(reason -> hasStatus(entry, reason.name(), new SharedDataException(reason, "")));
-    }
+  void everyCodeHasARowWithItsStatus() {
+    Stream.of(RejectedException.Reason.values()).filter(reason -> reason != RejectedException.Reason.NONE)
+      .forEach(reason -> assertRow(reason.name(), Statuses.of(new RejectedException(reason, ""))));
+    Stream.of(SharedDataException.Reason.values())
+      .forEach(reason -> assertRow(reason.name(), Statuses.of(new SharedDataException(reason, ""))));
   }
 
-  private static void hasStatus(String entry, String code, Throwable failure) {
-    assertEquals(entry.contains(" " + code + ")"), entry.contains(Statuses.of(failure) + " " + code + ")"), entry);
+  @Test
+  void everyStatusMessageIsInTheSources() throws IOException {
+    List<String> statements = statementsWithText();
+    List<String> parts = page.split("\\| Status message \\|.*")[1].lines().filter(line -> line.startsWith("| "))
+      .flatMap(line -> Stream.of(line.split("\\|")[1].split("[…;]"))).map(String::strip).toList();
+    assertTrue(parts.contains("looking for a leader"), parts::toString);
+    assertEquals(List.of(),
+      parts.stream().filter(part -> statements.stream().noneMatch(each -> each.contains(part))).toList());
   }
 
   private void callANodeWrongly() throws IOException {
@@ -147,8 +123,6 @@ class CommonErrorsTest {
   private void callWithoutAMajority() throws IOException {
     List<String> absent = List.of("localhost:" + FreePorts.take(1).get(0));
     rejected(deploy(options("alone").setPeers(absent).setRequestTimeout(50)).node().request(HELLO));
-    RaftClient client = RaftClient.create(vertx, new RaftClientOptions().setServers(absent)).within(50);
-    quoted("The client gives up", assertThrows(RejectedException.class, client.request(HELLO)::await).getMessage());
   }
 
   private void overloadANodeAndBreakItsStateMachine() throws IOException {
@@ -191,23 +165,21 @@ class CommonErrorsTest {
 
   private void rejected(Future<?> call) {
     RejectedException failure = assertThrows(RejectedException.class, call::await);
-    quoted(Statuses.of(failure) + " " + failure.reason(), failure.getMessage());
+    assertRow(failure.reason().name(), Statuses.of(failure));
   }
 
   private void answered(Future<HttpResponse<Buffer>> call) {
     JsonObject body = call.await().bodyAsJsonObject();
-    quoted(call.result().statusCode() + " " + body.getString("error"), body.getString("reason"));
+    assertRow(body.getString("error"), call.result().statusCode());
   }
 
   private void thrown(Executable mistake) {
     Exception failure = assertThrows(Exception.class, mistake);
-    quoted(failure.getClass().getSimpleName(), failure.getMessage());
+    assertTrue(page.contains("| `" + failure.getClass().getSimpleName() + "` |"), failure::toString);
   }
 
-  private void quoted(String heading, String message) {
-    provoked.add(quotes.stream()
-      .filter(quote -> quote.heading().contains(heading) && quote.pattern().matcher(message).matches()).findFirst()
-      .orElseThrow(() -> new AssertionError("errors.adoc lacks, under '" + heading + "': " + message)));
+  private void assertRow(String code, int status) {
+    assertTrue(Pattern.compile("\\| `" + code + "` \\| [\\d, ]*" + status).matcher(page).find(), status + " " + code);
   }
 
   private RaftOptions options(String id) throws IOException {

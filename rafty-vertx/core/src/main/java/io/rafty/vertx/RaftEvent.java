@@ -7,6 +7,8 @@ import java.util.Optional;
 /**
  * An event that may interest an operator. A node reports events of its own and, if it leads, of its followers. See
  * {@link RaftNode#onEvent}.
+ *
+ * <p>A new leader does not know what the previous leader has reported about the followers.
  */
 public sealed interface RaftEvent {
 
@@ -119,6 +121,8 @@ public sealed interface RaftEvent {
    * A connection cannot be opened, or a proxy hinders it, for this reason, as far as this node can tell. The reason is
    * empty when there is a connection again. Without this event, a wrong key or an unknown host would look like a server
    * that is down.
+   *
+   * <p>Without TLS and secrets, this is reported only after 2 x {@code maxElectionTimeout}.
    */
   record ConnectionFailing(String nodeId, String address, String why) implements RaftEvent {
     @Override
@@ -152,6 +156,9 @@ public sealed interface RaftEvent {
   /**
    * The node has lost contact with the majority, or has it again. Contact is lost when the node has known no leader for
    * {@link RaftOptions#getMaxElectionTimeout()}, which is longer than an election usually takes.
+   *
+   * <p>After a partition, the minority reports this within about 3 x {@code maxElectionTimeout}, or later with {@code
+   * idleSlowdown}.
    */
   record Isolated(String nodeId, boolean isolated) implements RaftEvent {
     @Override

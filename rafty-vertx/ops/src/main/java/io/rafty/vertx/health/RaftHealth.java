@@ -44,6 +44,9 @@ public final class RaftHealth {
    * cluster or only a learner, has known no leader for longer than {@code maxElectionTimeout}, has been behind with
    * committed entries for that long, or cannot write to its disk; nor after its state machine has failed at a command,
    * or its state was found to differ from that of a majority of the voters.
+   *
+   * <p>A spare learner is ready, and so is a node that cannot store snapshots. A node is not ready until it has applied
+   * the entries that were committed when it started, and has built its indexes.
    */
   public static Handler<Promise<Status>> readiness(RaftNode node) {
     return procedure(node, vitals -> unready(node, vitals).isEmpty());

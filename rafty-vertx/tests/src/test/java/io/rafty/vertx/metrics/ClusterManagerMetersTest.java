@@ -94,7 +94,7 @@ class ClusterManagerMetersTest {
     RaftClusterManager.of(vertx).every("report", Duration.ofDays(1), run -> Future.succeededFuture());
     ClusterManagerMeters.create(vertx, registry);
     until("the job has all its meters", () -> registry.find("rafty.cluster.job.blocked.threads").gauge() != null);
-    Manual.says("metrics.adoc", "cluster-meters", registry.getMeters().stream().map(Meter::getId)
+    Manual.says("monitoring.adoc", "cluster-meters", registry.getMeters().stream().map(Meter::getId)
       .map(id -> "| `" + id.getName() + "` | " + id.getDescription() + "\n").sorted()
       .collect(Collectors.joining("", "[cols=\"2,3\"]\n|===\n| Meter | Description\n\n", "|===\n")));
   }

@@ -406,7 +406,7 @@ class RaftMetersTest {
     Map<String, String> rows = new TreeMap<>();
     registry.getMeters().stream().filter(meter -> !meter.getId().getName().endsWith(".percentile"))
       .forEach(meter -> rows.put(meter.getId().getName(), row(meter)));
-    Manual.says("metrics.adoc", "meters",
+    Manual.says("monitoring.adoc", "meters",
       "[cols=\"3,1,1,2,4\"]\n|===\n| Meter | Type | Unit | Tags | Description\n\n"
       + rows.values().stream().collect(Collectors.joining("\n")) + "\n|===\n");
   }

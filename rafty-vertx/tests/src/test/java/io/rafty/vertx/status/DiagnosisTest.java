@@ -92,7 +92,7 @@ class DiagnosisTest {
 
   @Test
   void theManualHasTheImpactOfEachKind() throws IOException {
-    String page = Files.readString(SourceFile.root().resolve("src-docs/metrics.adoc"));
+    String page = Files.readString(SourceFile.root().resolve("src-docs/monitoring.adoc"));
     for (HealthConditionKind kind : HealthConditionKind.values()) {
       String impact = List.of("", " attention", " margin").get(kind.impact().ordinal());
       assertTrue(page.lines().anyMatch(line -> line.matches("[|][^|]*`" + kind.stableName() + "`[^|]*[|]" + impact

@@ -104,13 +104,11 @@ class ManualSiteTrial {
   }
 
   @Test
-  void topicsAndPastedErrorsFindTheirSection() {
+  void topicsAndErrorCodesFindTheirSection() {
     Map.of("systemd", "deployment.html#_run_under_systemd",
       "heap size", "deployment.html#_choose_the_heap_size",
       "how do I rotate secrets", "security.html#_rotate_keys_and_secrets",
-      "NO_LEADER", "errors.html#_no_leader_503_no_leader",
-      "the command has 2097152 bytes; option maxCommandBytes allows 1048576",
-      "errors.html#_command_too_large_413_too_large").forEach((query, section) -> {
+      "NO_LEADER", "errors.html#row-NO_LEADER").forEach((query, section) -> {
         search(query);
         assertEquals(section, target("dialog a"), query);
         press("Escape");
