@@ -111,7 +111,8 @@ class RouteAccessTest {
     serve(Mounting.SERVERS_FIRST, allSecrets());
 
     assertEquals(Set.of("GET /members", "GET /status", "GET /status/cluster", "HEAD /members", "HEAD /status",
-      "HEAD /status/cluster", "POST /command", "POST /query"), served(CLIENT_SECRET).stream()
+      "HEAD /status/cluster", "GET /periodic-jobs", "HEAD /periodic-jobs", "POST /command", "POST /query"),
+      served(CLIENT_SECRET).stream()
       .map(call -> call.substring(0, call.indexOf(" as "))).collect(Collectors.toSet()));
   }
 

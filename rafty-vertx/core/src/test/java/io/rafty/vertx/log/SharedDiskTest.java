@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -128,7 +129,7 @@ class SharedDiskTest {
     Thread own = await(disk.submit(Thread::currentThread));
     await(disk.close());
     own.join();
-    assertThrows(IllegalStateException.class, () -> await(disk.submit(() -> true)));
+    assertThrows(RejectedExecutionException.class, () -> await(disk.submit(() -> true)));
   }
 
   @Test
@@ -136,7 +137,7 @@ class SharedDiskTest {
     SharedDisk disk = disk("late");
     await(workers.close());
     for (int i = 0; i < 3; i++) {
-      assertThrows(IllegalStateException.class, () -> await(disk.submit(() -> true)));
+      assertThrows(RejectedExecutionException.class, () -> await(disk.submit(() -> true)));
     }
   }
 
