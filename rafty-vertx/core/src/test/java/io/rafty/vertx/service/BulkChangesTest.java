@@ -67,9 +67,11 @@ class BulkChangesTest {
     List<Integer> model = new ArrayList<>();
     new SplittableRandom(seed).longs(60).forEach(command -> {
       String before = model.toString();
-      Buffer snapshot = service.follower.snapshotDuring(() -> service.run(state -> change(state.list, command)));
+      Buffer snapshot = service.follower.snapshotDuring(() -> {
+        service.run(state -> change(state.list, command));
+        change(model, command);
+      });
       assertEquals(before, new Replica<>(service.service).restore(snapshot).state().list.toString());
-      change(model, command);
       service.assertFails((state, step) -> {
         change(state.list, ~command);
         throw new IllegalStateException();

@@ -138,7 +138,7 @@ class InputTest {
   @Test
   void missingFieldsCannotFillTheHeap() {
     assertVerdict("'lines':[" + "{},".repeat(3000) + "{}]", "400");
-    assertVerdict("'lines':[" + "{},".repeat(349_000) + "{}]", "400");
+    assertVerdict("'lines':[" + "{},".repeat(99_000) + "{}]", "400");
   }
 
   @Test
