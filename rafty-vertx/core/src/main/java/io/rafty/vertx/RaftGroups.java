@@ -189,6 +189,9 @@ public final class RaftGroups extends VerticleBase {
    * DiskStateMachine#open()} never finds the old database. After a crash or a failure, it is called again: when this
    * server starts, or the name is deployed or deleted. It must not wait for either of these.
    *
+   * <p>Rename such data instead of removing it if {@code setAside()} is true, because the library then keeps the folder
+   * too.
+   *
    * @throws IllegalStateException if this verticle is deployed: the handler could have missed a group
    */
   public RaftGroups onDeleting(Function<DeletedGroup, Future<?>> handler) {

@@ -139,6 +139,9 @@ public interface StateMachine {
    * have 1,024 bytes at most, and a node accepts at most 1,024 of them at a time. It has no order with the other
    * commands of its sender. Called on the node's context for most commands of that size, so it should be quick. By
    * default no command is urgent.
+   *
+   * <p>Send urgent commands from a thread that does not also flood the node, because ordinary commands of that thread
+   * use up its reserve.
    */
   default boolean isUrgent(Buffer command) {
     return false;

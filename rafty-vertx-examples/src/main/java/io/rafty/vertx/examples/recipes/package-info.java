@@ -1,2 +1,2 @@
-/** The listings of the page of recipes. */
+/** Tested solutions of common tasks, to which the manual links. */
 package io.rafty.vertx.examples.recipes;

@@ -21,6 +21,9 @@ import java.util.function.Supplier;
 /**
  * Serves the {@link Store} over HTTP. Arguments: the id of this server, its port, and the addresses of all servers. Its
  * routes are {@code PUT /values/KEY?ttl=MILLIS}, {@code GET /values/KEY} and {@code POST /values/KEY?add=NUMBER}.
+ *
+ * <p>Start it with {@code ./mvnw -q -B -pl rafty-vertx-examples -am compile exec:java -Dexec.classpathScope=compile
+ * -Dexec.mainClass=io.rafty.vertx.examples.rocks.StoreServer -Dexec.args="a 9007"}.
  */
 public final class StoreServer {
 

@@ -48,6 +48,9 @@
  * it by a few seconds during an election, by twice {@code nodeTimeout} while the node copies the data, and by {@code
  * joinTimeout} while it starts. A closing node waits a fifth of {@code leaveTimeout} for its locks to be released.
  *
+ * <p>A single wrong clock can reach the fencing tokens if its node starts alone, if it jumps while its node is cut off
+ * and continues alone, or if it is one of two clocks when the shared data is first used.
+ *
  * <h2>Merges</h2>
  *
  * <p>The nodes of the smaller cluster join the larger one, or the older one if both have the same size, within about
@@ -55,6 +58,9 @@
  * milliseconds, some nodes miss each other's consumers, and the nodes that move lose their sync maps. If only one
  * cluster has map entries, nonzero counters, paused jobs or held locks, all nodes normally use its data. If both have,
  * the receiving cluster keeps its data in service, unless it is the younger one and less than 10 minutes old.
+ *
+ * <p>A node whose data is quarantined, or whose folder is retired after a fork, is not ready, but its consumers still
+ * receive messages. Their calls on shared data fail.
  *
  * <h2>Data folders</h2>
  *

@@ -49,7 +49,8 @@ public final class BrowserGate implements Handler<RoutingContext> {
    */
   public static BrowserGate origins() {
     return new BrowserGate(request -> READING.contains(request.method()) || sameOrigin(request),
-      "a page of another site made this request");
+      "a page of another site made this request: serve the page from the same origin as the routes, and let a proxy"
+        + " forward the Host header");
   }
 
   /**

@@ -149,6 +149,9 @@ public final class Statuses {
    * Answers with the status of a failure. If the response has begun, it is aborted instead. The status is 504 in place
    * of 503 if a command that the route has sent with {@code ServiceNode.request(context, command)} may have taken
    * effect.
+   *
+   * <p>This sends the full reason, which may name the data folder or other servers, so use it only for trusted callers.
+   * In the public routes of a service, use {@code ServiceNode.serveFailure}.
    */
   public static void fail(RoutingContext context, Throwable failure) {
     fail(context, failure, Optional.empty());

@@ -28,6 +28,9 @@ import java.util.function.Function;
  * with ZGC, as they are in a heap of 32 GiB or more. The groups of a server share its quota, so add up their sizes. A
  * backup does not contain the name of its service, so that of another service is noticed only by its types. The events
  * of a migration with locks stay unhandled until it ends, so they must fit into the quota.
+ *
+ * <p>It covers neither the commands that were logged after the backup, nor the effect of a changed constructor or
+ * {@code compareTo} of a key on the servers' older snapshots and log entries.
  */
 public final class Rehearsal implements AutoCloseable {
 

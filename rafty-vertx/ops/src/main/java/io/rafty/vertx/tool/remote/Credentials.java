@@ -42,7 +42,8 @@ public final class Credentials {
   private Optional<Path> secret = Optional.empty();
 
   @Option(names = "--header", paramLabel = "NAME:VALUE",
-    description = "send this HTTP header; may be repeated [RAFTY_HEADER]")
+    description = "send this HTTP header; may be repeated; for a credential, use the variable, because other users"
+      + " can see options [RAFTY_HEADER]")
   private List<String> headers = List.of();
 
   @Option(names = "--ca", paramLabel = "FILE",
