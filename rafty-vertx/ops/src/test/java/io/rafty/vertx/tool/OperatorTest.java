@@ -160,7 +160,8 @@ class OperatorTest {
       node.request(Buffer.buffer("divide"));
       until("the state machine has failed", () -> node.state().note().contains("has failed"));
       long entry = node.state().lastApplied() + 1;
-      servers.rafty("a", "status").ends(ExitCode.STOPPED).prints("Stopped: .* entry " + entry, "a .*/ by zero.*");
+      servers.rafty("a", "status").ends(ExitCode.STOPPED)
+        .prints("Stopped: .* entry " + entry + ". Writes are refused", "a .*/ by zero.*");
       servers.rafty("a", "skip", entry + 1).fails(ExitCode.REFUSED, "has failed at entry " + entry);
       servers.rafty("a", "skip", entry).ends(ExitCode.OK);
       servers.stop("a");

@@ -81,7 +81,7 @@ public final class JobsCommand implements Callable<Integer> {
     }
     JsonObject job = Cluster.outcome(reply, json -> json.containsKey("startedHere") ? json : null, "jobs");
     format.print(context.out(), job, out -> {
-      out.println(RESULTS.getOrDefault(wanted, "").formatted(Printable.of(job.getString("name"))));
+      out.println(String.format(Locale.ROOT, RESULTS.getOrDefault(wanted, ""), Printable.of(job.getString("name"))));
       if (!job.getBoolean("startedHere") && !wanted.equals("pause")) {
         out.println(reply.server() + " has not started this job, so it runs only if another server has.");
       }
