@@ -56,7 +56,7 @@ module io.rafty.vertx {
     io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.quorum to io.rafty.vertx.cluster, io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.report to io.rafty.vertx.ops;
-  exports io.rafty.vertx.server to io.rafty.vertx.cluster;
+  exports io.rafty.vertx.server to io.rafty.vertx.cluster, io.rafty.vertx.ops;
   exports io.rafty.vertx.service.dump to io.rafty.vertx.ops;
   exports io.rafty.vertx.service.loop to io.rafty.vertx.testkit;
   exports io.rafty.vertx.session to io.rafty.vertx.ops;

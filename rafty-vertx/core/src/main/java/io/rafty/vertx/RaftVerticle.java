@@ -2,11 +2,11 @@ package io.rafty.vertx;
 
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.report.PageAddresses;
 import io.rafty.vertx.server.EmbeddedNodeHost;
 import io.rafty.vertx.server.NodeFactory;
 import io.rafty.vertx.server.NodeFactory.Part;
 import io.rafty.vertx.server.NodeHost;
+import io.rafty.vertx.server.PageAddresses;
 import io.rafty.vertx.server.Routers;
 import io.rafty.vertx.server.SingleNodeHost;
 import io.rafty.vertx.spi.Log;

@@ -32,7 +32,8 @@ final class Effects {
   private static final String RECORDS =
     ".service.json.(TypeSerializers|ObjectSerializer|ClassLayout|KotlinClasses|Generics|FieldMembers"
     + "|JacksonAnnotations?|JacksonPlaces|ValueClasses|KotlinDefaults|SerializationSettings|PolymorphicSerializer) "
-    + ".service.json.OrderedMap .session.StateMachineReuseDetector "
+    + ".service.json.(OrderedMap|ShownField|SkippedChecks) .service.RouteSerializers "
+    + ".session.StateMachineReuseDetector "
     + ".service.(ServiceTypeMetadata|CellSerializer|OutputType|RequestHandlerRegistry|Service) "
     + ".service.state.(AllowedStateTypes|IndexKeys|StateCollectionSerializer)";
 
@@ -91,7 +92,7 @@ final class Effects {
   /** The classes that look only at the direct cause of an exception. */
   private static final String DIRECT_CAUSE = ".FolderSnapshotException .log.FolderDisk .http.(HttpPeer|HttpPeers) "
     + "..(ClientExchange|Sidecar|BrowserEventStream|PendingWorkCheck|TransactionalServiceStateMachine|ClassLayout"
-    + "|IndexMaintainer|StoredDataMonitor|OutdatedServerException|EarlyRefusal|MemberProbe|Reply) .testkit.*";
+    + "|ShownField|IndexMaintainer|StoredDataMonitor|OutdatedServerException|EarlyRefusal|MemberProbe|Reply) .testkit.*";
 
   static final ArchRule CAUSES = noClasses().that(not(named(".safecalls.Failures .Printable " + DIRECT_CAUSE)))
     .should().accessTargetWhere(member(".*\\.(getCause|getSuppressed)\\(.*"))

@@ -87,7 +87,8 @@ final class Layers {
     new Row(".service.loop.*", API + VERTX + "java.util.. .node.. .protocol.. .session.* .transaction.* .report.*"),
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException .memory.ObjectSizes "
       + ".safecalls.Failures com.fasterxml.jackson.core.."),
-    new Row(".service.json.*", JDK + VERTX + ".Printable .memory.ObjectSizes com.fasterxml.jackson.core.."),
+    new Row(".service.json.*", JDK + VERTX + ".Printable .memory.ObjectSizes .safecalls.ExceptionSafeCalls "
+      + "com.fasterxml.jackson.core.."),
     new Row(".service.dump.*", JDK + ".Printable .service.json.(Schema|CommandJson|SnapshotLayout) "
       + "com.fasterxml.jackson.core.."),
     new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .log.verify.* .http.wire.GroupName "
@@ -97,7 +98,7 @@ final class Layers {
       + ".http.wire.(CommandNumber|GroupName|RouteAnswer|RouteRequest) .http.exchange.RouteExchange .http.keys.* "
       + ".transaction.AllFieldsMarker .(Codec"
       + "|CommandFailedException|MemberRole|OverloadCause|RaftNode|RaftOptions|RejectedException|SecurityOptions"
-      + "|StateMachines|UnknownOutcomeException)"),
+      + "|RaftException|StateMachines|UnknownOutcomeException)"),
     new Row(".shared.*", BASE + ".shared.. .node.Env .http.Statuses .log.InMemorySnapshots .options.*"),
     new Row(".cluster.internal.group.*", CLUSTER + ".node.repair.DataFolderRepairOperations"),
     new Row(".cluster.internal.directory.*", CLUSTER),
@@ -134,7 +135,9 @@ final class Layers {
     // these classes show the periodic jobs to operators
     new Row(".http.OperatorRoutes .page.ClusterPage", ".node.loop.HostedJobs"),
     // these classes read a member's report, or contribute to it
-    new Row("..(StateMachineVersionReader|GroupCoordinator|PolledMeters|Overview|LeadCommand)", ".report.*"),
+    new Row("..(StateMachineVersionReader|GroupCoordinator|PolledMeters|Overview|LeadCommand|PageLinks)", ".report.*"),
+    // the page tells its node where it is mounted
+    new Row(".page.ClusterPage", ".server.PageAddresses"),
     // these classes log what an application or its operator must correct
     new Row(".http.MissedBody .http.events.SlowReaders .http.exchange.MemoryLimit", ".node.Env"),
     // an answer counts against the memory limit until it has been written into its frame

@@ -1,4 +1,4 @@
-package io.rafty.vertx.report;
+package io.rafty.vertx.server;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.options.Addresses;
