@@ -375,6 +375,8 @@ class DelayedBodyTest {
         Call.post(page + "/members", "{'unknown':1}", 400), Call.post(page + "/repair", "{'id':'nobody'}", 409),
         Call.post(page + "/snapshot", "{}", 501)));
     }
+    Stream.of("pause", "resume", "run")
+      .forEach(action -> calls.add(Call.post("/periodic-jobs/" + action, "{'name':'report'}", 501)));
     Buffer vote = WireMessageType.REQUEST_VOTE.encode(vote());
     Stream.of("/requestvote", "/appendentries", "/appendEntries", "/installsnapshot", "/join", "/command")
       .forEach(path -> calls.add(new Call(HttpMethod.POST, path, WireCodec.CONTENT_TYPE, vote,
