@@ -32,6 +32,12 @@ class DurableStateTest {
     private final List<String> commands = new ArrayList<>();
     private long lastApplied;
 
+    private State withDataOf(State stored) {
+      commands.addAll(stored.commands);
+      lastApplied = stored.lastApplied;
+      return this;
+    }
+
     @Override
     public Future<Buffer> apply(long index, Buffer command) {
       commands.add(command.toString());
@@ -89,7 +95,7 @@ class DurableStateTest {
   private final SimCluster cluster = SimCluster.of(3).limits(DurableStateTest::entryByEntry).plant(new Plant() {
     @Override
     public StateMachine machine(String server, StateMachine machine) {
-      return states.computeIfAbsent(server, id -> new State());
+      return states.merge(server, new State(), (stored, fresh) -> fresh.withDataOf(stored));
     }
   });
 
