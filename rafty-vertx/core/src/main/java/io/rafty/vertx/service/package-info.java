@@ -49,7 +49,7 @@
  * ignoreUnknown}, a body may have unknown fields. On a field, it applies to the record in that field, or to the records
  * in its list or set.
  * <li>These annotations may be on a field, a record component, a getter, a setter, a constructor's parameter, or a
- * method of an interface.
+ * method of an interface. A getter or setter may be named after the field's {@code @JsonProperty}.
  * </ul>
  *
  * <p>An annotation is <i>indirect</i> if it is in a bundle ({@code @JacksonAnnotationsInside}), on a parameter of a

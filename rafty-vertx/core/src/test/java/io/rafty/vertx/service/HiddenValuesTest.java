@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -333,5 +335,38 @@ class HiddenValuesTest {
       + "'byCard':[{'key':{'card':'****4444'},'value':{'value':{'card':'****4444'}}}]}",
       response(new Wallet(Map.of("a", List.of(Optional.of(new Card(CARD)))),
         Map.of(new Masked(CARD), new Box<>(Cell.of(new Masked(CARD)))))));
+  }
+
+  static final class Renamed {
+    @JsonProperty("number")
+    private String raw = CARD;
+    @JsonProperty("price")
+    private long cents = 150;
+
+    public String getNumber() {
+      return "****";
+    }
+
+    @JsonIgnore
+    public double getPrice() {
+      return cents / 100.0;
+    }
+  }
+
+  static final class Replaced {
+    @JsonProperty("card_number")
+    private String raw = CARD;
+
+    @JsonProperty("card_number")
+    public String masked() {
+      return "****";
+    }
+  }
+
+  @Test
+  void anAccessorMayHaveTheJsonNameOfItsField() throws JsonProcessingException {
+    assertEquals(new JsonObject(new ObjectMapper().writeValueAsString(new Renamed())),
+      HttpForm.json(response(new Renamed())).toJsonObject());
+    assertNames(refusal(() -> HttpForm.create(Replaced.class)), "Replaced.masked()");
   }
 }

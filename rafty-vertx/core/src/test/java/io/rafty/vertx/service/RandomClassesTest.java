@@ -101,7 +101,9 @@ class RandomClassesTest {
           + field + "; ");
       }
       int accessor = random.nextInt(10);
-      if (accessor < 5) {
+      if (accessor < 2 && !isRecord && onField.contains("renamed")) {
+        members.append(getter("public", "getRenamed" + values, field, type));
+      } else if (accessor < 5) {
         members.append(isRecord ? getter(onGetter + " public", field, field, type)
           : getter(onGetter + " " + oneOf("public", "public", "public", "protected", "private", ""), "get" + property,
             field, type));

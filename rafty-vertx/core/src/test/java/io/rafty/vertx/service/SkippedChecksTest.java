@@ -152,6 +152,32 @@ class SkippedChecksTest {
     assertNames(refusal(with(Bean.class).validator(request -> { })::newMachine), "Bean.nights", "Bean.admin");
   }
 
+  record Pay(@Min(1) int amount) implements Command<Void> {
+    Pay(@Min(1) @Max(100) int amount) {
+      this.amount = amount;
+    }
+  }
+
+  @Test
+  void aConstraintOnTheFieldDoesNotExcuseAnotherOnItsParameter() {
+    assertNames(refusal(with(Pay.class).validator(request -> { })::newMachine),
+      "enforce @Max on " + Pay.class.getName() + ".amount");
+  }
+
+  static final class Rename implements Command<Void> {
+    @JsonProperty("name")
+    private String text = "";
+
+    public void setName(String name) {
+      text = name.strip();
+    }
+  }
+
+  @Test
+  void aSetterMayHaveTheJsonNameOfItsField() {
+    assertNames(refusal(with(Rename.class)::newMachine), "Rename.text without calling its setter");
+  }
+
   @Test
   void aControllerCanBeDeclaredBeforeOrAfterACommandIsAdded() {
     with(Book.class).suppressValidationWarnings().command(Bean.class, (state, bean, step) -> null).newMachine();

@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -54,8 +55,10 @@ record JacksonPlaces(Class<?> type, List<Field> fields) {
     return on(setters(field)).toList();
   }
 
+  /** The getters of a field. Those that have its Java name come first. */
   Stream<Method> getters(Field field) {
-    return methods().filter(method -> isGetter(method, field));
+    return methods().filter(method -> isGetter(method, field))
+      .sorted(Comparator.comparing(method -> hasJsonName(method, "get", field)));
   }
 
   Stream<Method> setters(Field field) {
@@ -87,16 +90,26 @@ record JacksonPlaces(Class<?> type, List<Field> fields) {
 
   private boolean isNamed(Method method, String verb, Field field) {
     String plain = KOTLIN_SUFFIX.matcher(method.getName()).replaceFirst("");
-    if (fields.stream().anyMatch(other -> !other.equals(field) && isExactlyNamed(plain, verb, other))) {
+    if (fields.stream().anyMatch(other -> !other.equals(field) && isExactlyNamed(plain, verb, other.getName()))) {
       // the class has fields such as userName and username
-      return isExactlyNamed(plain, verb, field);
+      return isExactlyNamed(plain, verb, field.getName());
     }
     return method.getName().equalsIgnoreCase(verb + field.getName())
-      || implicitNames(field).anyMatch(name -> plain.equalsIgnoreCase(verb + name));
+      || implicitNames(field).anyMatch(name -> plain.equalsIgnoreCase(verb + name)) || hasJsonName(method, verb, field);
   }
 
-  private static boolean isExactlyNamed(String method, String verb, Field field) {
-    String name = field.getName();
+  /**
+   * True for {@code getNumber()} and a field {@code raw} with {@code @JsonProperty("number")}, which Jackson treats as
+   * one property unless the method is ignored or renamed.
+   */
+  private static boolean hasJsonName(Method method, String verb, Field field) {
+    return !verb.isEmpty() && JacksonAnnotation.among(field.getAnnotations()).stream()
+      .flatMap(JacksonAnnotation::givenName).filter(name -> Character.isLowerCase(name.charAt(0)))
+      .anyMatch(name -> isExactlyNamed(method.getName(), verb, name))
+      && on(Stream.of(method)).noneMatch(each -> each.isOn("JsonIgnore") || each.givenName().findAny().isPresent());
+  }
+
+  private static boolean isExactlyNamed(String method, String verb, String name) {
     return method.equals(verb.isEmpty() ? name : verb + Character.toUpperCase(name.charAt(0)) + name.substring(1));
   }
 

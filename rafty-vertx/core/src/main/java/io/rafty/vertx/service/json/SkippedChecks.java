@@ -30,13 +30,14 @@ public final class SkippedChecks {
     Set<Class<?>> classes = new HashSet<>();
     for (Part field : ReachedObject.fieldsWithin(type)) {
       FieldMembers members = field.members();
-      Optional<String> forValidator = constraintsAmong(members.onFieldAndGetters());
-      if (forValidator.isEmpty()) {
-        constraintsAmong(members.onParametersAndSetters()).ifPresent(names -> problems.add(skipped(names,
-          field.fullName(), "A Validator ignores parameters and setters, so annotate the field itself (with @field: in"
-            + " Kotlin). " + (hasValidator ? "The service's validator then checks it" : RUN_VALIDATOR))));
-      } else if (!hasValidator) {
-        problems.add(skipped(forValidator.get(), field.fullName(), RUN_VALIDATOR));
+      List<Annotation> forValidator = members.onFieldAndGetters().toList();
+      constraintsAmong(members.onParametersAndSetters().filter(each -> !forValidator.contains(each)))
+        .ifPresent(names -> problems.add(skipped(names, field.fullName(), "A Validator ignores parameters and setters,"
+          + " so annotate the field itself (with @field: in Kotlin). "
+          + (hasValidator ? "The service's validator then checks it" : RUN_VALIDATOR))));
+      if (!hasValidator) {
+        constraintsAmong(forValidator.stream())
+          .ifPresent(names -> problems.add(skipped(names, field.fullName(), RUN_VALIDATOR)));
       }
       if (!hasValidator && classes.add(members.layout().type())) {
         members.forClassAndOtherMethods((place, annotations) ->
