@@ -1,6 +1,7 @@
 package io.rafty.vertx.verticle;
 
 import static io.rafty.vertx.Waiting.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -327,6 +328,19 @@ class HostingTest {
       assertEquals(List.of("dataFolder", "security.clientSecretPath", "security.secretPath", "zone"),
         log.with("has no effect").stream().map(line -> line.split("'", -1)[1]).sorted().toList());
     }
+  }
+
+  @Test
+  void aGroupCannotHaveItsOwnSecurity() {
+    RaftOptions server = new RaftOptions().setNodeId("a").setSecurity(new SecurityOptions().setSecretPath("secret"));
+    RaftGroups groups = RaftGroups.create(server);
+    RaftOptions stricter = new RaftOptions(server);
+    stricter.getSecurity().setClientSecretPath("orders-secret");
+
+    assertTrue(assertThrows(IllegalArgumentException.class, () -> groups.verticle("orders", stricter, new Journal()))
+      .getMessage().contains("cannot have its own option 'security'"));
+    assertDoesNotThrow(() -> groups.verticle("copied", new RaftOptions(server).setPriority(2), new Journal()));
+    assertDoesNotThrow(() -> groups.verticle("plain", new RaftOptions().setNodeId("a"), new Journal()));
   }
 
   @Test
