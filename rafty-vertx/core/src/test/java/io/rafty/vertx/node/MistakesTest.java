@@ -149,6 +149,31 @@ class MistakesTest {
     assertRefused(reused, "was used by an earlier node");
   }
 
+  @Test
+  void aUsedInstanceThatKnowsItsLastAppliedEntryMayStartAgain() {
+    List<Long> applied = new ArrayList<>();
+    StateMachine durable = new StateMachine() {
+      @Override
+      public Future<Buffer> apply(long index, Buffer command) {
+        applied.add(index);
+        return Future.succeededFuture();
+      }
+
+      @Override
+      public Future<Long> lastApplied() {
+        return Future.succeededFuture(applied.isEmpty() ? 0 : applied.getLast());
+      }
+    };
+    Log log = InMemoryLog.create();
+    LocalNode first = started(durable, log);
+    write(first, 1);
+    first.stop();
+    time.pass(1_000);
+
+    assertTrue(started(durable, log).state().isLeader());
+    assertEquals(1, applied.size());
+  }
+
   private int snapshotsWhileWritingFourMegabytes(Log log) {
     LocalNode node = started(new StateMachine() {
       @Override
