@@ -91,6 +91,17 @@ class DiagnosisTest {
   }
 
   @Test
+  void aServerThatIsCutOffRefusesAllWritesEvenIfItsQuotaIsFull() {
+    cluster.isolate("a");
+    cluster.run(10_000);
+    RaftNode node = cluster.server("a").node();
+    JsonObject report = cluster.await(node.inspect("a"));
+    report.getJsonArray("conditions").add(JsonObject.of("kind", "quota-full", "detail", "the state is too large"));
+    String title = Diagnosis.of(node.state(), Map.of("a", Future.succeededFuture(report))).toJson().getString("title");
+    assertTrue(title.endsWith("Writes to a are refused"), title);
+  }
+
+  @Test
   void theManualHasTheImpactOfEachKind() throws IOException {
     String page = Files.readString(SourceFile.root().resolve("src-docs/monitoring.adoc"));
     for (HealthConditionKind kind : HealthConditionKind.values()) {
