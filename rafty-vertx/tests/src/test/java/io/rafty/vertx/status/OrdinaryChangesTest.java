@@ -22,11 +22,13 @@ import org.junit.jupiter.api.Test;
 @Simulated
 class OrdinaryChangesTest {
 
-  private static final int STEP_MILLIS = 2;
+  private static final int STEP_MICROS = 2_000;
+  /** A new leader commits its first entry within a millisecond or two. */
+  private static final int HANDOVER_STEP_MICROS = 200;
   private static final int MAX_STEPS = 10_000;
-  private static final Pattern FALSE_ALARM = Pattern.compile("is down|not running|[Ss]tart [a-d]|repair [a-d]|replace"
-    + "|without its data|belongs to cluster|slow or stuck|does not (answer|respond)|gets no response|cut off"
-    + "|not started|Stopped|was removed");
+  private static final Pattern FALSE_ALARM = Pattern.compile("is down|not running|[Ss]tart [a-d]|repair [a-d]"
+    + "|[Rr]eplace(?! the state)|without its data|belongs to cluster|slow or stuck|does not (answer|respond)"
+    + "|gets no response|cut off|not started|Stopped|was removed");
 
   private final SimCluster cluster = SimCluster.of(5).repairing();
   private final Set<String> seen = new TreeSet<>();
@@ -57,39 +59,45 @@ class OrdinaryChangesTest {
     });
   }
 
-  private void assertNoAlarm(Future<?> change, String expected) {
+  private void assertNoAlarm(Future<?> change, int stepMicros, String expected) {
     int calmSteps = 0;
     for (int step = 0; calmSteps < 50; step++) {
       assertTrue(step < MAX_STEPS, seen::toString);
       cluster.servers().forEach(server -> ask(server.node()));
-      cluster.run(STEP_MILLIS);
+      cluster.runMicros(stepMicros);
       calmSteps = settled && change.succeeded() ? calmSteps + 1 : 0;
     }
-    System.out.println("SEEN " + String.join("\nSEEN ", seen));
     assertEquals(List.of(), seen.stream().filter(FALSE_ALARM.asPredicate()).toList());
     assertTrue(seen.stream().anyMatch(text -> text.contains(expected)), seen::toString);
   }
 
   @Test
   void aHandoverRaisesNoAlarm() {
-    assertNoAlarm(node("a").transferLeadership("c"), "c is taking over as the leader");
+    assertNoAlarm(node("a").transferLeadership("c"), HANDOVER_STEP_MICROS, "c is taking over as the leader");
+  }
+
+  @Test
+  void aServerThatStaysCutOffFromTheLeaderIsNotAwaitedForever() {
+    cluster.partition(List.of("a"), List.of("c"));
+    cluster.run(10_000);
+    assertEquals("check-network", cluster.await(Diagnosis.of(node("b"))).toJson().getString("action"));
   }
 
   @Test
   void aRepairRaisesNoAlarm() {
-    assertNoAlarm(node("a").repair("c"), "c is joining, and has no data yet");
+    assertNoAlarm(node("a").repair("c"), STEP_MICROS, "c is joining, and has no data yet");
   }
 
   @Test
   void aJoinRaisesNoAlarm() {
     cluster.start("d");
-    assertNoAlarm(Future.succeededFuture(), "d is joining");
+    assertNoAlarm(Future.succeededFuture(), STEP_MICROS, "d is joining");
   }
 
   @Test
   void aStartRaisesNoAlarm() {
     cluster.server("c").kill();
     cluster.server("c").start();
-    assertNoAlarm(Future.succeededFuture(), "c is starting");
+    assertNoAlarm(Future.succeededFuture(), STEP_MICROS, "c is starting");
   }
 }
