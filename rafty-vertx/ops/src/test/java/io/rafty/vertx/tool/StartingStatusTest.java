@@ -82,6 +82,15 @@ class StartingStatusTest {
   }
 
   @Test
+  void theNoteOfAStartingServerIsItsPhase() {
+    Future<JsonObject> loading = report(withoutData("c", false, "not started")).map(report ->
+      report.put("conditions", JsonArray.of(JsonObject.of("kind", "starting", "detail", "loading its snapshot"))));
+    String leader = server(member("a").toJson(), Diagnosis.of(member("a"),
+      Map.of("a", report(member("a")), "b", report(member("b")), "c", loading)).toJson());
+    Program.run("status", "-s", leader).ends(ExitCode.DEGRADED).prints("c .* c is starting: loading its snapshot");
+  }
+
+  @Test
   void aServerThatIsDownMustBeStartedAlthoughAnotherIsStarting() {
     assertEquals("start", advice(ExitCode.DEGRADED, leaderWithoutC(), starting("d")).get(0));
   }
