@@ -84,7 +84,7 @@ class StarterPageBrowserTest {
     launch();
     browser = Browser.start(vertx, program, Files.createDirectory(folder.resolve("browser")));
     until("a command", () -> status(HttpMethod.POST, webPort, "/stock/screws/5") == 200);
-    assertEquals(404, status(HttpMethod.GET, webPort, "/cluster/"));
+    assertEquals(404, status(HttpMethod.GET, webPort, "/cluster"));
     assertEquals(404, status(HttpMethod.GET, webPort, "/cluster/state"));
     assertEquals(401, status(HttpMethod.GET, clientPort, "/cluster/state"));
 
