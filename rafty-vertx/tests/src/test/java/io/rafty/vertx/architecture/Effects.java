@@ -92,7 +92,8 @@ final class Effects {
   /** The classes that look only at the direct cause of an exception. */
   private static final String DIRECT_CAUSE = ".FolderSnapshotException .log.FolderDisk .http.(HttpPeer|HttpPeers) "
     + "..(ClientExchange|Sidecar|BrowserEventStream|PendingWorkCheck|TransactionalServiceStateMachine|ClassLayout"
-    + "|ShownField|IndexMaintainer|StoredDataMonitor|OutdatedServerException|EarlyRefusal|MemberProbe|Reply) .testkit.*";
+    + "|ShownField|IndexMaintainer|StoredDataMonitor|OutdatedServerException|EarlyRefusal|MemberProbe|Reply) "
+    + ".testkit.*";
 
   static final ArchRule CAUSES = noClasses().that(not(named(".safecalls.Failures .Printable " + DIRECT_CAUSE)))
     .should().accessTargetWhere(member(".*\\.(getCause|getSuppressed)\\(.*"))
