@@ -11,9 +11,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -56,8 +57,8 @@ final class PlayedWorld implements Env, Transport {
   UnaryOperator<ClientRequest> underWay = message -> message;
   /** How long each answer takes. */
   long answerMillis = 1;
-  private final PriorityQueue<Task> tasks =
-    new PriorityQueue<>(Comparator.comparing(Task::at).thenComparing(Task::number));
+  private final NavigableSet<Task> tasks =
+    new TreeSet<>(Comparator.comparing(Task::at).thenComparing(Task::number));
   private final SplittableRandom random;
   /** How long the latest call has taken. */
   long took;
@@ -82,8 +83,8 @@ final class PlayedWorld implements Env, Transport {
   }
 
   void runUntil(long time) {
-    while (!tasks.isEmpty() && tasks.peek().at() <= time) {
-      Task next = tasks.poll();
+    while (!tasks.isEmpty() && tasks.first().at() <= time) {
+      Task next = tasks.removeFirst();
       now = next.at();
       next.work().run();
     }
@@ -105,7 +106,7 @@ final class PlayedWorld implements Env, Transport {
       if (tasks.isEmpty() || now > begun + timeout) {
         throw new AssertionError("a call has not ended");
       }
-      runUntil(tasks.peek().at());
+      runUntil(tasks.first().at());
     }
     runUntil(now + answerMillis);
     return ends.get(0);
