@@ -25,7 +25,7 @@ public final class KeyDigests {
   private static final int CHUNK_BYTES = CHUNK_DIGESTS * (Long.BYTES + Integer.BYTES) + 128;
   /** Expiry times are rounded up to this fraction of the timeout, so that keys can share a chunk. */
   private static final int STEPS_PER_TIMEOUT = 16;
-  private static final int FIRST_BUCKETS = 1 << 14;
+  private static final int FIRST_BUCKETS = 1 << 13;
   private static final int DIGESTS_PER_BUCKET = 4;
   /** A growing index is built anew up to this many chunks. With more, that would block the event loop for too long. */
   private static final int MAX_REINDEXED_CHUNKS = 300;
@@ -140,7 +140,7 @@ public final class KeyDigests {
   long heapBytes() {
     long bytes = 0;
     for (int i = 0; i < queues.size(); i++) {
-      bytes += (long) queues.get(i).chunks.size() * CHUNK_BYTES + (long) queues.get(i).newest.length * Integer.BYTES;
+      bytes += (long) queues.get(i).chunks.size() * CHUNK_BYTES + (long) queues.get(i).buckets.length * Long.BYTES;
     }
     return bytes;
   }
@@ -179,13 +179,16 @@ public final class KeyDigests {
    *
    * <p>Positions overflow, and an outdated position may then lead into another chain. That only costs time, because
    * whole digests are compared, and each step must go back.
+   *
+   * <p>Each step of a chain misses the CPU's caches, so a bucket also has a Bloom filter of its digests, which rules
+   * out most new keys. A search that the filter has let through in vain clears the bits of expired digests.
    */
   private static final class ChunkQueue {
 
     private final long magnitude;
     private final List<Chunk> chunks = new ArrayList<>();
-    /** For each bucket, the position of its newest digest. */
-    private int[] newest = new int[FIRST_BUCKETS];
+    /** For each bucket, the position of its newest digest in the upper half, and its filter in the lower half. */
+    private long[] buckets = new long[FIRST_BUCKETS];
     /** The position at which the first chunk begins. The 0 of an unused bucket lies before it. */
     private int start = 1;
 
@@ -194,21 +197,46 @@ public final class KeyDigests {
     }
 
     private Optional<Bounds> find(long digest) {
+      int bucket = bucket(digest);
+      if ((filterBits(digest) & ~filter(bucket)) != 0) {
+        return Optional.empty();
+      }
+      int filter = 0;
       int end = chunks.size() * CHUNK_DIGESTS;
-      int offset = newest[bucket(digest)] - start;
+      int offset = newest(bucket) - start;
       while (offset >= 0 && offset < end) {
         Chunk chunk = chunks.get(offset / CHUNK_DIGESTS);
-        if (chunk.digests[offset % CHUNK_DIGESTS] == digest) {
+        long other = chunk.digests[offset % CHUNK_DIGESTS];
+        if (other == digest) {
           return Optional.of(chunk.bounds);
         }
+        filter |= bucket(other) == bucket ? filterBits(other) : 0;
         end = offset;
         offset = chunk.previous[offset % CHUNK_DIGESTS] - start;
       }
+      set(bucket, newest(bucket), filter);
       return Optional.empty();
     }
 
+    private int newest(int bucket) {
+      return (int) (buckets[bucket] >>> Integer.SIZE);
+    }
+
+    private int filter(int bucket) {
+      return (int) buckets[bucket];
+    }
+
+    private void set(int bucket, int newest, int filter) {
+      buckets[bucket] = (long) newest << Integer.SIZE | Integer.toUnsignedLong(filter);
+    }
+
+    /** Two of the 32 bits of a filter. A shift uses only the lowest five bits of its distance. */
+    private static int filterBits(long digest) {
+      return 1 << (int) digest | 1 << (int) (digest >>> 5);
+    }
+
     private int bucket(long digest) {
-      return (int) ((digest * SECRET_FACTOR) >>> Integer.SIZE) & (newest.length - 1);
+      return (int) ((digest * SECRET_FACTOR) >>> Integer.SIZE) & (buckets.length - 1);
     }
 
     private Chunk last() {
@@ -217,20 +245,20 @@ public final class KeyDigests {
 
     private void begin(Bounds bounds) {
       chunks.add(new Chunk(bounds));
-      if (chunks.size() * (CHUNK_DIGESTS / DIGESTS_PER_BUCKET) > newest.length) {
+      if (chunks.size() * (CHUNK_DIGESTS / DIGESTS_PER_BUCKET) > buckets.length) {
         doubleBuckets();
       }
     }
 
     private void doubleBuckets() {
-      int buckets = newest.length;
+      int before = buckets.length;
       if (chunks.size() > MAX_REINDEXED_CHUNKS) {
         // both halves of a bucket continue its chain, until that expires
-        newest = Arrays.copyOf(newest, 2 * buckets);
-        System.arraycopy(newest, 0, newest, buckets, buckets);
+        buckets = Arrays.copyOf(buckets, 2 * before);
+        System.arraycopy(buckets, 0, buckets, before, before);
         return;
       }
-      newest = new int[2 * buckets];
+      buckets = new long[2 * before];
       for (int number = 0; number < chunks.size(); number++) {
         for (int place = 0; place < chunks.get(number).size; place++) {
           link(number, place);
@@ -247,8 +275,8 @@ public final class KeyDigests {
     private void link(int number, int place) {
       Chunk chunk = chunks.get(number);
       int bucket = bucket(chunk.digests[place]);
-      chunk.previous[place] = newest[bucket];
-      newest[bucket] = start + number * CHUNK_DIGESTS + place;
+      chunk.previous[place] = newest(bucket);
+      set(bucket, start + number * CHUNK_DIGESTS + place, filter(bucket) | filterBits(chunk.digests[place]));
     }
 
     private Chunk removeFirst() {

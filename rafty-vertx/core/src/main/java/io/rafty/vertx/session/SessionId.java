@@ -1,6 +1,6 @@
 package io.rafty.vertx.session;
 
-import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -12,6 +12,8 @@ import java.util.random.RandomGenerator;
  */
 public record SessionId(long high, long low) {
 
+  private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(SessionId::sha256);
+
   /** The id of a new session. */
   public static SessionId draw(RandomGenerator random) {
     return new SessionId(random.nextLong(), random.nextLong());
@@ -19,7 +21,7 @@ public record SessionId(long high, long low) {
 
   /** The id of the session that belongs to an idempotency key. It has one command. */
   public static SessionId ofKey(String key) {
-    Buffer digest = digest(key.getBytes(StandardCharsets.UTF_8));
+    ByteBuffer digest = digest(key.getBytes(StandardCharsets.UTF_8));
     return new SessionId(digest.getLong(0), digest.getLong(Long.BYTES));
   }
 
@@ -28,9 +30,13 @@ public record SessionId(long high, long low) {
     return ofKey("client " + name);
   }
 
-  static Buffer digest(byte[] bytes) {
+  static ByteBuffer digest(byte[] bytes) {
+    return ByteBuffer.wrap(SHA_256.get().digest(bytes));
+  }
+
+  private static MessageDigest sha256() {
     try {
-      return Buffer.buffer(MessageDigest.getInstance("SHA-256").digest(bytes));
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("this JVM does not provide SHA-256", e);
     }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -253,14 +254,14 @@ class KeyDigestsTest {
       kept.add(new Session(new SessionId(0, random.nextLong() << 24), TIMEOUT, 1, 0, 0));
     }
 
-    int[] buckets = (int[]) Internals.get(((List<?>) Internals.get(kept, "queues")).get(0), "newest");
-    long used = IntStream.of(buckets).filter(position -> position != 0).count();
+    long[] buckets = (long[]) Internals.get(((List<?>) Internals.get(kept, "queues")).get(0), "buckets");
+    long used = LongStream.of(buckets).filter(bucket -> bucket != 0).count();
     assertTrue(used > KeyDigests.CHUNK_DIGESTS / 2, used + " buckets are used");
   }
 
   /**
    * A digest takes 12 bytes, and stays for at most 17/16 of the timeout. That makes 6.4 million digests and 77 MB, plus
-   * 8 MB for the index. With {@code -Xmx1g}, the parallel collector reports the smallest heap, of 8/9 GiB.
+   * 17 MB for the index. With {@code -Xmx1g}, the parallel collector reports the smallest heap, of 8/9 GiB.
    */
   @Test
   @Tag("full")
@@ -275,6 +276,7 @@ class KeyDigestsTest {
       for (int i = 0; i < keysPerMilli; i++) {
         Session key = new Session(SessionId.draw(random), TIMEOUT, 1, 0, 0);
         key.used(time);
+        assertTrue(kept.find(key.id()).isEmpty());
         kept.add(key);
       }
       mostBytes = Math.max(mostBytes, kept.heapBytes());

@@ -5,7 +5,6 @@ import io.rafty.vertx.StatePairs;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 
 /** The states in which {@link SessionMachine} treats an entry differently. */
 final class SessionStates {
@@ -27,7 +26,7 @@ final class SessionStates {
     }
 
     private int sessions() {
-      return ((Map<?, ?>) Internals.get(machine, "table.sessions")).size();
+      return machine.sessions().capacity() - machine.sessions().room();
     }
 
     private Collection<?> collection(String path) {
@@ -66,7 +65,7 @@ final class SessionStates {
       .state(LATE, Step::isLate)
       .state("most sessions", step -> step.sessions() == step.table("limits.sessions"))
       .state("numbers near their limit", step -> step.table("numbers") >= step.table("limits.numbers") * 0.9)
-      .state("results dropped for size", step -> step.collection("table.withAnswers").size() < step.sessions())
+      .state("results dropped for size", step -> Internals.isSet(step.machine, "table.withoutAnswers"))
       .state("expired sessions left", step -> step.machine.hasExpiredSessionsAt(step.machine.time()))
       .state(SNAPSHOT, Step::isSnapshotOpen)
       .state("restored", step -> Internals.isSet(step.machine, "machines.restoredAt"))

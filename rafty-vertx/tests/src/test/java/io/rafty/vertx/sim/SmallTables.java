@@ -94,8 +94,10 @@ final class SmallTables implements ChangedEnv {
     Object table = value(server.node(), TABLE);
     List<String> lines = new ArrayList<>(List.of("digests: " + keepsDigests(server),
       "time: " + value(table, "time"), "forgotten: " + value(table, "forgotten"), "keys: " + value(table, "keys")));
-    ((Map<?, ?>) value(table, "sessions")).forEach((id, session) -> lines.add(id + " " + value(session, "lastUsed")
-      + " " + value(session, "lastApplied") + " " + value(session, "floor")));
+    for (String part : List.of("withoutAnswers", "withAnswers")) {
+      ((Map<?, ?>) value(table, part)).forEach((id, session) -> lines.add(id + " " + value(session, "lastUsed")
+        + " " + value(session, "lastApplied") + " " + value(session, "floor")));
+    }
     for (Object queue : (List<?>) value(table, "digests.queues")) {
       for (Object chunk : (List<?>) value(queue, "chunks")) {
         lines.add(value(chunk, "bounds") + Arrays.toString(
