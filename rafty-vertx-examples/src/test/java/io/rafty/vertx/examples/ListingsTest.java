@@ -20,6 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A git host follows no {@code include::}, so listings stand in the pages, below a line {@code // listing: PATH#TAG}.
  * This keeps them equal to their sources, and rewrites them with {@code -Drafty.docs.regenerate=true}.
+ *
+ * <p>The block below that line gets the lines between the comments with {@code tag::TAG[]} and {@code end::TAG[]} in
+ * that file. The path starts at the project root. Separate several tags with commas, and several files with spaces.
+ *
+ * <p>For a long listing, put {@code link:../PATH#TAG[Title]} on a line of its own. The site shows the code in place,
+ * and a git host shows a link.
  */
 class ListingsTest {
 

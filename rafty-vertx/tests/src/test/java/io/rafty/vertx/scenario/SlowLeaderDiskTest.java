@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * Commands wait for the leader's disk write in progress, unless that write is slow. The followers can then store the
  * commands while the leader's disk is busy.
  */
+// tag::test[]
 @Simulated
 class SlowLeaderDiskTest {
 
@@ -29,3 +30,4 @@ class SlowLeaderDiskTest {
     }
   }
 }
+// end::test[]
