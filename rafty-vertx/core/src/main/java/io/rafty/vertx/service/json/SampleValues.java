@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes up two different sets of arguments for a constructor. Numbers are positive and texts are not blank, because
  * those are the most common checks in constructors.
+ *
+ * <p>To evaluate a Kotlin default, these texts are also passed to the application's codecs. Whatever a codec throws
+ * does not fail the start of the server.
  */
 final class SampleValues {
 
