@@ -404,8 +404,10 @@ public final class SecurityOptions {
 
   /**
    * Milliseconds after which a connection is closed if no complete request has arrived, even if bytes still trickle in;
-   * 0 for never. It may take up to 1.5 times as long. A connection is not idle while a request is being processed, or
-   * while servers use it.
+   * 0 for never.
+   *
+   * <p>It may take up to 1.5 times as long. A connection is not idle while a request is being processed, or while
+   * servers use it.
    *
    * <p>If a client does not read its response, or another server stops responding, its connection is closed after this
    * time or 2 x ({@code requestTimeout} + {@code maxElectionTimeout}), whichever is longer. Any connection that has no

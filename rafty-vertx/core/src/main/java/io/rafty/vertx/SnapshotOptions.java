@@ -63,7 +63,9 @@ public final class SnapshotOptions {
   /**
    * A snapshot is taken whenever this many bytes of commands were applied since the last one; 0 for never. If the log
    * is on disk and the last snapshot was larger than this and at least 1 MiB, the size of that snapshot is used
-   * instead. The log keeps about twice as much, or more for a follower that lags, so that it does not need a snapshot.
+   * instead.
+   *
+   * <p>The log keeps about twice as much, or more for a follower that lags, so that it does not need a snapshot.
    * After a snapshot of at least 8 MiB, the voters take turns, and each may be up to a quarter early.
    *
    * <p>A leader gives up on the entries that a live follower needs only when the log reaches back further than its last

@@ -272,8 +272,9 @@ public final class RaftClientOptions {
 
   /**
    * Whether the client asks the servers for the members and the leader. Switch this off where clients reach the servers
-   * under other host names than the servers use among themselves, and list all servers in {@link #getServers()}. Where
-   * only the ports differ, because there is a separate port for clients for example, the client notices that itself.
+   * under other host names than the servers use among themselves, and list all servers in {@link #getServers()}.
+   *
+   * <p>Where only the ports differ, for example because of a separate port for clients, the client notices that itself.
    */
   public boolean isDiscovery() {
     return discovery;
@@ -286,8 +287,9 @@ public final class RaftClientOptions {
   }
 
   /**
-   * How long the client caches the members and the leader before it asks a server again. If no server has responded for
-   * this long, the client waits for that response before it sends a command.
+   * How long the client caches the members and the leader before it asks a server again.
+   *
+   * <p>If no server has responded for this long, the client waits for that response before it sends a command.
    */
   public long getRefreshInterval() {
     return refreshInterval;

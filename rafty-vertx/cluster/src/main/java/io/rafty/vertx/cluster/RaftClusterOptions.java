@@ -284,8 +284,9 @@ public final class RaftClusterOptions {
    * How many nodes must find each other to bootstrap. Set it to more than half of all nodes. With 0, new nodes must
    * outnumber the unreachable addresses; with 1, a node starts alone; with more and {@code dns}, the unreachable
    * addresses must be fewer than this. Unless it is 0 with {@code dns}, a new cluster starts shared data and HA despite
-   * unreachable addresses after half of {@code joinTimeout}. Unless it is 1, new nodes wait while an address in
-   * {@code dns} or {@code peers} denies access.
+   * unreachable addresses after half of {@code joinTimeout}.
+   *
+   * <p>Unless it is 1, new nodes wait while an address in {@code dns} or {@code peers} denies access.
    */
   public int getExpectedNodes() {
     return expectedNodes;

@@ -27,6 +27,9 @@ import java.util.function.Supplier;
  * Resolves the host names of servers, for all modules of this library. It uses the current contents of the hosts file
  * and {@code resolv.conf}, or the {@link AddressResolverOptions} of Vert.x where these are set. It never blocks an
  * event loop, and may be called from any thread.
+ *
+ * <p>Names are looked up in the hosts file, in DNS as {@code /etc/resolv.conf} says, and last by the JVM, unless the
+ * application sets those options or {@code -Dvertx.disableDnsResolver=true}.
  */
 public final class NameResolver {
 

@@ -16,7 +16,8 @@ import java.util.TreeMap;
  * so they prove nothing: if they continue, this class asks the server at that address for its identity.
  *
  * <p>A wrong address is probed until it is correct, even under another leader. Otherwise, a priority would bring the
- * unreachable leader back again and again.
+ * unreachable leader back again and again. The follower's acknowledgements list that voter as unreachable until a probe
+ * reaches the right server or fails, or until the voter leaves or changes its address.
  */
 final class LeaderAddressCheck {
 

@@ -23,6 +23,10 @@ import java.util.stream.Stream;
  * bootstraps a cluster, and joins any cluster that contacts it as a member. If that contact comes after the bootstrap,
  * the server stops serving, unless the other cluster has removed it and the sender does not know that yet. An operator
  * then decides whether to keep or discard the commands that the server has acknowledged.
+ *
+ * <p>A member that has lost its disk rejects the leader's entries as belonging to another cluster. Those messages do
+ * not contain the leader's address, so the leader reacts to the rejection with a message that does. The server then
+ * requests the configuration from that address, and joins if it is listed there.
  */
 final class SingleNodeBootstrap {
 

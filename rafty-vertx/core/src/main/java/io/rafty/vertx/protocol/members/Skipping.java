@@ -14,6 +14,9 @@ import java.util.Optional;
  * Lets an operator skip a command that the state machine cannot apply. All servers must skip it or none, so the
  * decision is made like a membership change, except that it takes effect only once it is committed. The call with
  * that command must have failed on every leader that could have acknowledged it.
+ *
+ * <p>Until a follower has the configuration that lists the skipped command, the leader sends it a commit index below
+ * the command, so that the follower does not apply the command.
  */
 final class Skipping {
 

@@ -8,6 +8,9 @@ import io.rafty.vertx.message.RequestVote;
  * entries that others rely on, and cannot detect that by itself. But the first message from a leader reveals the
  * leader's term and commit index, which is enough to vote safely. These rules cost a healthy server nothing, because
  * they reject only candidates that could not win.
+ *
+ * <p>A server lacks that information if it has not heard from any leader, has only heard from a leader that had just
+ * restarted, or has itself restarted since it heard from a leader.
  */
 public final class StaleDiskGuard {
 

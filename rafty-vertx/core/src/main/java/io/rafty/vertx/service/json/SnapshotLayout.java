@@ -20,12 +20,13 @@ public enum SnapshotLayout {
   WITH_POSITIONS(3, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS, Part.POSITIONS),
   /**
    * Written in place of {@link #WITH_POSITIONS} only while a backfill runs. Earlier releases would mistake the backfill
-   * for a migration with locks, so they must reject the snapshot.
+   * for a migration with locks, so they must reject the snapshot. The position of the backfill has the field {@code
+   * backfill}, with its last key and its counts.
    */
   WITH_BACKFILL(4, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS, Part.POSITIONS),
   /** Written only while a timer has the mark of a failure. A backfill may be running too. */
   WITH_FAILED_TIMERS(5, Part.NEXT_COLLECTION, Part.MARKED_TIMERS, Part.EVENTS, Part.POSITIONS),
-  /** Written after a restore or a recovery. Its metadata has the raised numbers, which no reader may ignore. */
+  /** Written after a restore or a recovery. Its metadata has the field {@code raised}, which no reader may ignore. */
   WITH_RAISED_NUMBERS(6, Part.NEXT_COLLECTION, Part.MARKED_TIMERS, Part.EVENTS, Part.POSITIONS);
 
   /** The highest format that this release reads. */

@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
 /** The command {@code rafty backup}. */
 @Command(name = "backup", description = {"Writes the state of a running cluster to a file.",
   "The backup has every command that was acknowledged before it began. Any server except a witness can provide it. The"
-    + " file appears only when it is complete, checked and durable. For all groups, FILE is a folder."},
+    + " file appears only when it is complete, checked and durable. For all groups, FILE is a folder. A backup to a"
+    + " pipe needs room in TMPDIR."},
   customSynopsis = "rafty backup [OPTIONS] [SERVER] FILE")
 public final class BackupCommand implements Callable<Integer> {
 

@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
   "The new cluster has an id of its own, so servers of the old one can never mix with it. Start the server, and let"
     + " others with empty folders join it.",
   "The folder may contain only entries such as lost+found, and subfolders whose names start with aside-. For root, the"
-    + " new files get the owner of the folder or of its nearest existing parent.",
+    + " new files get the owner of the folder or of its nearest existing parent. A backup from a pipe needs room in"
+    + " TMPDIR.",
   NumberFloorOptions.HELP})
 public final class RestoreCommand implements Callable<Integer> {
 

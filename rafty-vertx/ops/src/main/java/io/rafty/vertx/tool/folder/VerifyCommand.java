@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
 /** The command {@code rafty verify}. */
 @Command(name = "verify",
   description = {"Checks a data folder or backup, and reports its contents and any damage.",
-    "It changes nothing, and needs little memory."})
+    "It changes nothing, and needs little memory. An incomplete last write is normal after a crash, or while the server"
+      + " is running. A backup from a pipe needs room in TMPDIR."})
 public final class VerifyCommand implements Callable<Integer> {
 
   private static final String NO_DAMAGE = "No damage found.";

@@ -12,7 +12,16 @@ import picocli.CommandLine.Parameters;
 
 /** The command {@code rafty skip}. */
 @Command(name = "skip", description = {"Skips a command at which the state machine fails on every server.",
-  "The command is never applied. Start every server that can run first: one that is down may have applied it."})
+  "The command is never applied. Start every server that can run first: one that is down may have applied it. Such a"
+    + " server stops once when it returns. After a restart, it replays its log without the command. If its snapshot or"
+    + " database already contains the command, it keeps voting but serves no requests until you run 'rafty repair'.",
+  "If the outcome is unknown, it is safe to repeat the skip. If the quorum depends on a follower that needs a copy of a"
+    + " DiskStateMachine, restart the leader first, because a failed state machine cannot be copied.",
+  "A skip is allowed only if every leader that could have responded to the caller has recorded a failure for the"
+    + " command. Otherwise fix the state machine, for example if that leader stopped before it reached the failure. A"
+    + " command that the leader's database stored before the failure needs only a restart.",
+  "Do not skip a command that an alarm triggered, because the next entry would trigger it again. Fix the state machine"
+    + " instead."})
 public final class SkipCommand implements Callable<Integer> {
 
   private final ToolContext context;
