@@ -1,2 +1,2 @@
-/** A store whose values can expire, with its state in RocksDB. The manual's page on state machines explains it. */
+/** A store whose values can expire, with its state in RocksDB. See "Keep the state in a database" in the manual. */
 package io.rafty.vertx.examples.rocks;

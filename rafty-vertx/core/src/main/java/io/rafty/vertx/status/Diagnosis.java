@@ -111,7 +111,7 @@ public final class Diagnosis {
   /**
    * {@link ClusterStatus#toJson()} with {@code attention}, {@code settled}, {@code steady}, {@code situation},
    * {@code action}, {@code title}, and {@code about} if the next step concerns a particular server. Each server also
-   * has {@code action} and {@code findings}. The manual's page Monitoring describes these fields.
+   * has {@code action} and {@code findings}. See "Read the status from a program" in the manual.
    */
   public JsonObject toJson() {
     JsonObject json = status.toJson().put("attention", needsAttention()).put("settled", isSettled())
