@@ -151,7 +151,7 @@ final class BrowserEventFeed {
   private Buffer shown(Buffer stored) {
     key.service.events().decode(stored);
     try {
-      return key.service.eventOutput().forHttp(stored);
+      return key.service.eventOutput().forFeed(stored);
     } catch (Throwable thrown) {
       throw new UnreadableEventException("an accessor throws " + thrown.getClass().getName(), thrown);
     }

@@ -19,8 +19,13 @@ record OutputType(TypeSerializer serializer, boolean isVoid, boolean differsInHt
       serializer.contains(TypeSerializer::differsInHttp));
   }
 
-  /** Converts the stored JSON to the JSON of an HTTP response. That runs the application's code, which may throw. */
+  /** Converts a stored result to the JSON of an HTTP response. That runs the application's code, which may throw. */
   Buffer forHttp(Buffer stored) {
-    return differsInHttp && !isVoid ? HttpJson.convert(serializer, stored) : stored;
+    return differsInHttp && !isVoid ? HttpJson.convert(serializer, stored, true) : stored;
+  }
+
+  /** The same for an event of the change feed. */
+  Buffer forFeed(Buffer stored) {
+    return differsInHttp ? HttpJson.convert(serializer, stored, false) : stored;
   }
 }

@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -99,7 +100,7 @@ class ServedValuesTest {
     log.close();
   }
 
-  private void start(Service<State, Masked> code, BiConsumer<ServiceNode<Masked>, RoutingContext> route) {
+  private <E> void start(Service<State, E> code, BiConsumer<ServiceNode<E>, RoutingContext> route) {
     server = RaftVerticle.create(options, code.newMachine()).log(InMemoryLog.create())
       .snapshots(InMemorySnapshots.create())
       .routes((router, node) -> router.route("/app").handler(context -> route.accept(code.on(node), context)));
@@ -190,11 +191,40 @@ class ServedValuesTest {
     start(service, ServiceNode::serveChanges);
     service.on(server.node()).request(new Pay()).await();
 
+    assertFeedShowsOneMaskedCardAndEnds();
+  }
+
+  private void assertFeedShowsOneMaskedCardAndEnds() {
     String stream = http.request(HttpMethod.GET, server.actualPort(), HOST, "/app?after=0")
       .compose(request -> request.send().compose(HttpClientResponse::body)).await().toString();
 
     assertEquals(List.of("data: " + MASKED), stream.lines().filter(line -> line.contains("card")).toList());
     assertTrue(stream.contains("event: lost"), stream);
+  }
+
+  /** Stands for two releases of a class. The later one masks the card in its constructor. */
+  record Paid(String card) {
+    static final AtomicBoolean MASKS = new AtomicBoolean();
+
+    Paid {
+      card = MASKS.get() ? "****" + card.substring(card.length() - 4) : card;
+    }
+  }
+
+  @Test
+  void theChangeFeedShowsAnOldEventAsTheCurrentConstructorLeavesIt() {
+    Paid.MASKS.set(false);
+    Service<State, Paid> code = Service.create("a", State.class, Paid.class).command(Pay.class, (state, pay, step) -> {
+      step.emit(new Paid("4111222233334444"));
+      step.emit(new Paid("123"));
+      return PAYMENT;
+    });
+    start(code, ServiceNode::serveChanges);
+    code.on(server.node()).request(new Pay()).await();
+
+    Paid.MASKS.set(true);
+
+    assertFeedShowsOneMaskedCardAndEnds();
   }
 
   @Test

@@ -14,15 +14,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpJson implements ValueHooks {
 
+  private final boolean isResult;
   /** The stored fields of each object whose constructor has changed them. Null until there is such an object. */
   private @Nullable Map<Object, @Nullable Object[]> changed;
 
-  private HttpJson() {
+  private HttpJson(boolean isResult) {
+    this.isResult = isResult;
   }
 
-  /** Converts a value. The exceptions of constructors, codecs and accessors pass. */
-  public static Buffer convert(TypeSerializer serializer, Buffer stored) {
-    Rules rules = Rules.LENIENT.with(new HttpJson());
+  /** Converts a result or an event. The exceptions of constructors, codecs and accessors pass. */
+  public static Buffer convert(TypeSerializer serializer, Buffer stored, boolean isResult) {
+    Rules rules = Rules.LENIENT.with(new HttpJson(isResult));
     return Json.encode(serializer, Json.decode(serializer, stored, rules), rules.in(TypeSerializer.View.HTTP));
   }
 
@@ -34,7 +36,7 @@ public final class HttpJson implements ValueHooks {
   @Override
   public Object constructed(ObjectSerializer type, @Nullable Object[] values, Object record) {
     for (Part part : type.parts()) {
-      if (!Objects.equals(values[part.index()], part.get(record))) {
+      if (isResult && !Objects.equals(values[part.index()], part.get(record))) {
         changed = changed == null ? new IdentityHashMap<>() : changed;
         changed.put(record, values);
       }
@@ -42,7 +44,10 @@ public final class HttpJson implements ValueHooks {
     return record;
   }
 
-  /** The constructor has already run on the leader, so a constructor that adds a fee must not add it a second time. */
+  /**
+   * The constructor of a result has already run on the leader, so it must not add a fee a second time. An event with
+   * such a constructor cannot be emitted. If an event changes, its class has changed since, perhaps to mask a value.
+   */
   @Override
   public @Nullable Object shown(Part part, Object owner, @Nullable Object value) {
     @Nullable Object[] stored = changed == null ? null : changed.get(owner);
