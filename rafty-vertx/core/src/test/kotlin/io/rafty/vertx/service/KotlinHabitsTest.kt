@@ -94,6 +94,26 @@ class KotlinHabitsTest {
     assertNames(refusal { service.validator { }.newMachine() }, "Book.guests")
   }
 
+  @JvmInline
+  value class Cents(@field:Min(1) val value: Long)
+
+  @JvmInline
+  value class Pieces(@param:Min(1) val value: Int)
+
+  @JvmInline
+  value class Seat(@get:Min(1) val value: Int)
+
+  data class Buy(val price: Cents, val pieces: Pieces, val seats: List<Seat>, val count: UInt,
+                 val stay: Duration) : Command<Unit>
+
+  @Test
+  fun aConstraintInAValueClassIsNamedUnlessAValidatorCanSeeIt() {
+    val service = Service.create("a", HttpForm.State::class.java).command(Buy::class.java) { _, _, _ -> }
+
+    assertNames(refusal { service.newMachine() }, "Cents. Replace", "Pieces. Replace", "Seat. Replace")
+    assertNames(refusal { service.validator { }.newMachine() }, "Cents. Replace", "Pieces. Replace")
+  }
+
   data class Prefs(val language: String)
 
   data class Nested(val note: Cell<String?>)

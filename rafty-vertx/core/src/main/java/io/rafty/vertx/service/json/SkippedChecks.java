@@ -44,7 +44,20 @@ public final class SkippedChecks {
           constraintsAmong(annotations).ifPresent(names -> problems.add(skipped(names, place, RUN_VALIDATOR))));
       }
     }
+    type.forEachType(each -> {
+      if (each instanceof ObjectSerializer object) {
+        ofValueClasses(object, hasValidator).forEach(problems::add);
+      }
+    });
     return problems;
+  }
+
+  /** A Validator sees a value class only if it is boxed. A property usually has just the underlying value. */
+  private static Stream<String> ofValueClasses(ObjectSerializer owner, boolean hasValidator) {
+    return owner.parts().stream().flatMap(field -> field.valueClasses().types())
+      .filter(type -> !hasValidator || type != owner.type())
+      .flatMap(type -> constraintsAmong(ValueClasses.onProperty(type)).map(names -> skipped(names, type.getName(),
+        "Replace that with a check in an init block of the value class")).stream());
   }
 
   private static String skipped(String constraints, String place, String cure) {

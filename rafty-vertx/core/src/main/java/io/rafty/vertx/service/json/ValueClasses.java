@@ -1,7 +1,10 @@
 package io.rafty.vertx.service.json;
 
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +57,19 @@ final class ValueClasses {
   static UnaryOperator<@Nullable Object> boxer(Class<?> type) {
     Method box = method(type, BOX, ClassLayout.instanceFields(type).get(0).getType());
     return value -> call(box, null, value);
+  }
+
+  /** The value classes, the innermost first. */
+  Stream<Class<?>> types() {
+    return constructors.stream().map(Method::getDeclaringClass);
+  }
+
+  /** The annotations of a value class's property, in each place where Kotlin may put them. */
+  static Stream<Annotation> onProperty(Class<?> type) {
+    Field field = ClassLayout.instanceFields(type).getFirst();
+    Parameter parameter = method(type, CONSTRUCTOR, field.getType()).getParameters()[0];
+    return Stream.<AnnotatedElement>concat(Stream.of(field, parameter), Stream.of(type.getDeclaredMethods()))
+      .flatMap(element -> Stream.of(element.getAnnotations()));
   }
 
   boolean isEmpty() {
