@@ -40,9 +40,8 @@ final class BoundedAnswer {
   private final OptionalLong chosenLimit;
   private final @Nullable Query<?> query;
   private HeapUsage.@Nullable Answer counted;
-  /** The size of the JSON that is being read, plus the estimated size of the objects that were decoded from it. */
-  private long inputBytes;
-  private long outputBytes;
+  /** The size of the JSON, plus the estimated size of any objects that were decoded from it. */
+  private long heapBytes;
   private long checkedBytes;
   private @Nullable RaftException failure;
   /** True if the measurement of the heap has stopped this answer, although the other answers have left room for it. */
@@ -98,7 +97,7 @@ final class BoundedAnswer {
   }
 
   private void written(int bytes) {
-    outputBytes = bytes;
+    heapBytes = bytes;
     if (bytes > SMALL_BYTES || chosenLimit.isPresent()) {
       long limit = Math.min(MAX_BYTES,
         chosenLimit.isEmpty() ? heap.defaultAnswerLimit() : Math.min(chosenLimit.getAsLong(), heap.answerRoom()));
@@ -110,20 +109,19 @@ final class BoundedAnswer {
   }
 
   private void checkHeap() {
-    long bytes = inputBytes + outputBytes;
-    if (bytes - checkedBytes < CHECK_BYTES) {
+    if (heapBytes - checkedBytes < CHECK_BYTES) {
       return;
     }
-    checkedBytes = bytes;
+    checkedBytes = heapBytes;
     counted = counted == null ? heap.newAnswer() : counted;
-    if (bytes > heap.answerRoom()) {
+    if (heapBytes > heap.answerRoom()) {
       throw fail(tooLarge(" needs more than its limit of " + heap.answerRoom() + " bytes of heap to be decoded"));
-    } else if (!isHeapFull && !counted.resize(bytes)) {
+    } else if (!isHeapFull && !counted.resize(heapBytes)) {
       // other answers soon go away, and rejecting must stay cheap while they overload the server
       isHeapFull = heap.answerBytes() <= heap.answerRoom();
       throw fail(new RejectedException(RejectedException.Reason.OVERLOADED, "the heap has no room for " + subject()
-        + " now, which needs at least " + bytes + " bytes: retry later. If this persists, read one page at a time, or"
-        + " restart the servers one at a time with a larger heap"));
+        + " now, which needs at least " + heapBytes + " bytes: retry later. If this persists, read one page at a time,"
+        + " or restart the servers one at a time with a larger heap"));
     }
   }
 
@@ -157,7 +155,7 @@ final class BoundedAnswer {
 
     private Input(Buffer json) {
       this.json = json;
-      inputBytes = json.length();
+      heapBytes = json.length();
     }
 
     @Override
@@ -176,7 +174,7 @@ final class BoundedAnswer {
       position += count;
       long copiesBefore = copyBytes;
       int values = scan(bytes, from, from + count);
-      inputBytes += copyBytes - copiesBefore + count + (long) VALUE_OVERHEAD_BYTES * values;
+      heapBytes += copyBytes - copiesBefore + count + (long) VALUE_OVERHEAD_BYTES * values;
       checkHeap();
       return count;
     }
