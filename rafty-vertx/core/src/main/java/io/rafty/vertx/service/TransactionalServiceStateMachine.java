@@ -151,7 +151,7 @@ final class TransactionalServiceStateMachine<S, E>
   /** The application's committed state. */
   Object state() {
     requireState();
-    return uncommitted.committedState().state();
+    return uncommitted.stateForQuery().state();
   }
 
   private void requireState() {
@@ -313,7 +313,7 @@ final class TransactionalServiceStateMachine<S, E>
         : AllFieldsMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED : TypeSerializer.View.REDACTED;
       return Future.succeededFuture(timed(query,
         () -> guarded(query.getClass().getSimpleName(), bytes,
-          () -> service.answer(state(), query, now, view, uncommitted.committedState().locks()))));
+          () -> service.answer(state(), query, now, view, uncommitted.stateForQuery().locks()))));
     });
   }
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * not undo and decode the writes, and the next batch need not wait for their commit. The node decides when they are
  * discarded, and checks that it knows each of them.
  *
- * <p>Readers get the state only from {@link #committedState}. The {@link ServiceMetadata} has only committed
- * values, except for the ids, the time and the position of a migration during a batch.
+ * <p>Readers get the state only from {@link #committedState} or {@link #stateForQuery}. The {@link ServiceMetadata} has
+ * only committed values, except for the ids, the time and the position of a migration during a batch.
  */
 final class UncommittedState {
 
@@ -63,10 +63,27 @@ final class UncommittedState {
     return store;
   }
 
+  /**
+   * Like {@link #committedState}, for a reader that uses only the content of the collections, and only until it
+   * returns. The writes are only hidden if that is possible, so that the next batch need not wait for their commit.
+   */
+  StateStore stateForQuery() {
+    if (beforeBatch == null && hasWritesInState()) {
+      // if an error interrupts the hiding, the writes count as undone, and the next call completes that undo
+      withdrawn = true;
+      if (store.hideAll()) {
+        withdrawn = false;
+        return store;
+      }
+    }
+    return committedState();
+  }
+
   int transactions() {
     return transactions.size();
   }
 
+  /** True if the next handler would see uncommitted writes. They may be hidden until then. */
   boolean hasWritesInState() {
     return !withdrawn && !transactions.isEmpty();
   }

@@ -45,8 +45,8 @@ public interface LeaderExecutedStateMachine extends StateMachine {
   int uncommittedTransactions();
 
   /**
-   * True if there are uncommitted transactions, and their writes are still in the state. If the writes were undone, for
-   * example for a query, the next batch must wait until their entries are applied.
+   * True if there are uncommitted transactions, and the next handler would see their writes. If the writes were undone,
+   * for example for a snapshot, the next batch must wait until their entries are applied.
    */
   boolean hasUncommittedWrites();
 

@@ -2,6 +2,8 @@ package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.service.loop.IndexStatus;
@@ -266,5 +268,56 @@ class HandlerErrorsTest {
       assertUnchanged("after " + comparisons + " comparisons");
       service.leader.machine.discardUncommitted();
     }
+  }
+
+  /** Evaluates two transactions whose writes a query can hide. */
+  private List<CommandHandlerOutcome> evaluateTwo(int round) {
+    service.script((state, step) -> state.tickets.put(new Key(0), new Ticket(TICKETS + round, List.of(1))));
+    CommandHandlerOutcome first = service.leader.evaluate(new ScriptedService.Run());
+    service.script((state, step) -> {
+      state.notes.add(round);
+      state.tickets.get(new Key(1)).tags.add(round);
+    });
+    CommandHandlerOutcome second = service.leader.evaluate(new ScriptedService.Run());
+    service.leader.machine.endBatch();
+    return List.of(first, second);
+  }
+
+  @Test
+  void aQueryThatRunsOutOfMemoryWhileItHidesWritesUndoesThem() {
+    planned = new OutOfMemoryError("planned");
+    // the first write gives the collection its id
+    service.run(state -> state.notes.add(0));
+    boolean isComplete = false;
+    for (int comparisons = 0; !isComplete; comparisons++) {
+      expected = service.read(service.follower, HandlerErrorsTest::describe);
+      List<CommandHandlerOutcome> entries = evaluateTwo(comparisons);
+      comparisonsLeft = comparisons;
+      try {
+        service.leader.state();
+        isComplete = true;
+      } catch (OutOfMemoryError e) {
+        assertSame(planned, e);
+      }
+      assertEquals(isComplete, service.leader.machine.hasUncommittedWrites(), "no handler may see a part of them");
+      for (CommandHandlerOutcome entry : entries) {
+        assertUnchanged("after " + comparisons + " comparisons");
+        service.follower.apply(service.leader.apply(entry));
+        expected = service.read(service.follower, HandlerErrorsTest::describe);
+      }
+    }
+  }
+
+  /** A state machine that throws is stopped by its node. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRedoThatRunsOutOfMemoryIsNotTakenForAFailureOfTheCommand(boolean byCommit) {
+    planned = new OutOfMemoryError("planned");
+    service.run(state -> state.notes.add(0));
+    CommandHandlerOutcome oldest = evaluateTwo(0).getFirst();
+    service.leader.state();
+    comparisonsLeft = 0;
+    assertSame(planned, assertThrows(OutOfMemoryError.class,
+      byCommit ? () -> service.leader.apply(oldest) : () -> service.leader.evaluate(new ScriptedService.Run())));
   }
 }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Each lookup must equal a scan of the map: in handlers, after rollbacks, on followers, after a change of the leader,
@@ -72,6 +73,9 @@ class RandomIndexesTest {
   private RandomGenerator random;
   /** The distance between the keys that handlers write often. The other entries of a map lie between these keys. */
   private int stride = 1;
+  /** The number of keys that handlers write often. */
+  private int keys = KEYS;
+  private int maxWrites = 5;
   /**
    * The remaining rounds in which no lookups are made. A lookup would finish the index build of a small map, so lookups
    * pause after a restore.
@@ -97,6 +101,57 @@ class RandomIndexesTest {
     random = new SplittableRandom(seed);
     play(400);
     compareAllServers();
+  }
+
+  /**
+   * A query hides the uncommitted writes, and each commit or handler redoes some of them. The commands are short, since
+   * a long command almost always has a write that must be undone instead.
+   */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aQueryAfterEachCommandAndEachCommitSeesTheCommittedState(int seed) {
+    random = new SplittableRandom(seed);
+    maxWrites = 1;
+    for (int round = 0; round < 100; round++) {
+      // two keys are enough for a move, and make it likely that the commands meet in one entry
+      keys = random.nextInt(2, 4);
+      for (int left = random.nextInt(1, 7); left > 0; left--) {
+        evaluate();
+      }
+      while (!inFlight.isEmpty()) {
+        compareLeaderWithFollower();
+        if (random.nextInt(4) == 0 && leader.machine.hasUncommittedWrites()) {
+          evaluate();
+        } else {
+          follower.apply(leader.apply(inFlight.remove()));
+        }
+      }
+    }
+    compareAllServers();
+  }
+
+  /** The index finds the entry of a nested collection through its owner, which a later transaction has changed. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theCommitOfAWriteReachesTheIndexAlthoughItsCollectionIsAboutToLeave(boolean isMoved) {
+    random = new SplittableRandom(0);
+    commit(state -> state.items.put(1, new Item(Optional.empty(), 0, new ArrayList<>(List.of(7, 8)), Map.of())));
+    evaluate(state -> state.items.get(1).tags.removeFirst());
+    evaluate(state -> state.items.put(1, new Item(Optional.empty(), 1, state.items.get(1).tags, Map.of())));
+    compareLeaderWithFollower();
+    assertTrue(leader.machine.hasUncommittedWrites(), "a collection that stays in its entry needs no undo");
+
+    evaluate(isMoved ? state -> state.items.put(2, state.items.remove(1)) : state -> state.items.remove(1));
+    compareLeaderWithFollower();
+    while (!inFlight.isEmpty()) {
+      follower.apply(leader.apply(inFlight.remove()));
+      compareLeaderWithFollower();
+    }
+  }
+
+  private void compareLeaderWithFollower() {
+    assertEquals(service.read(follower, State::toString), service.read(leader, State::toString));
+    assertTrue(compareOn(leader));
   }
 
   /** The build of an index takes several steps, and anything may happen between them. */
@@ -232,7 +287,7 @@ class RandomIndexesTest {
   private void compareAllServers() {
     List<Replica<State>> servers = List.of(leader, follower, follower.restored());
     for (Replica<State> server : servers) {
-      // a query undoes the uncommitted writes, which may leave more entries to index than one call can handle
+      // a query hides or undoes the uncommitted writes, which may leave more entries to index than one call can handle
       service.read(server, state -> "");
       maintain(server, Integer.MAX_VALUE);
       assertEquals(IndexStatus.READY, maintain(server, 0));
@@ -260,10 +315,16 @@ class RandomIndexesTest {
     assertEquals(LARGE_STRIDE, stride, "a request must finish the index of a small map itself");
   }
 
+  private void evaluate(Consumer<State> writes) {
+    service.script((state, step) -> writes.accept(state));
+    inFlight.add(leader.evaluate(new ScriptedService.Run()));
+    leader.machine.endBatch();
+  }
+
   private void evaluate() {
     boolean aborts = random.nextInt(6) == 0;
     service.script((state, step) -> {
-      for (int left = 1 + random.nextInt(5); left > 0; left--) {
+      for (int left = 1 + random.nextInt(maxWrites); left > 0; left--) {
         write(state);
         if (roundsWithoutLookups <= 0 && random.nextInt(stride == 1 ? 3 : 20) == 0) {
           compareAll(state);
@@ -288,7 +349,7 @@ class RandomIndexesTest {
   }
 
   private int frequentKey() {
-    return stride * random.nextInt(KEYS);
+    return stride * random.nextInt(keys);
   }
 
   private int small() {
@@ -348,7 +409,7 @@ class RandomIndexesTest {
   }
 
   private <V> void compare(Index<State, Integer, Integer, V> index, State state, Map<Integer, V> map,
-                           Function<V, List<Integer>> keys) {
+                           Function<V, List<Integer>> keysOf) {
     int low = random.nextInt(8) - 2;
     int high = random.nextInt(4) == 0 ? 30 : small();
     boolean inclusive = random.nextBoolean();
@@ -361,7 +422,7 @@ class RandomIndexesTest {
     List<List<Integer>> found = index.all(state).entries()
       .map(entry -> List.of(entry.indexKey(), entry.key())).toList();
     List<IndexRange.Entry<Integer, Integer, V>> all = map.entrySet().stream()
-      .flatMap(entry -> keys.apply(entry.getValue()).stream().distinct()
+      .flatMap(entry -> keysOf.apply(entry.getValue()).stream().distinct()
         .map(key -> new IndexRange.Entry<>(key, entry.getKey(), entry.getValue())))
       .sorted(ascending).toList();
     assertEquals(all.stream().map(entry -> List.of(entry.indexKey(), entry.key())).toList(), found);

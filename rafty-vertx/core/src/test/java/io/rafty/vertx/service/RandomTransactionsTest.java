@@ -59,6 +59,8 @@ class RandomTransactionsTest {
   private RandomGenerator random;
   /** Draws when entries are committed. It is separate, so that a seed keeps its commands. */
   private RandomGenerator pipeline;
+  /** Draws when the leader is queried. */
+  private RandomGenerator queries;
 
   /** Writes the cell many times, and ends with its original value, so the model need not do the same. */
   private static void overwrite(Cell<Long> cell, int times) {
@@ -77,6 +79,7 @@ class RandomTransactionsTest {
   void allServersEqualTheModel(int seed) {
     random = new SplittableRandom(seed);
     pipeline = new SplittableRandom(~seed);
+    queries = new SplittableRandom(seed).split();
     for (int round = 0; round < 15; round++) {
       TestLimits.of(leader).maxWriteBytes = MAX_WRITE_BYTES;
       // vary the padding, so that the first chunk ends at different places in the tree
@@ -97,7 +100,7 @@ class RandomTransactionsTest {
 
   /**
    * Returns the committed entries. The oldest entries of a batch may be committed while it is evaluated. The rest may
-   * be undone before their commit, or be lost, as after an election.
+   * be undone before their commit, or be lost, as after an election. A query may follow each command and each commit.
    */
   private List<CommandHandlerOutcome> batch() {
     List<CommandHandlerOutcome> committed = new ArrayList<>();
@@ -106,7 +109,12 @@ class RandomTransactionsTest {
       if (uncommitted.size() > 1 && pipeline.nextBoolean()) {
         committed.add(commit(uncommitted.remove()));
       }
+      // no handler may follow transactions whose writes a query has undone
+      while (!uncommitted.isEmpty() && !leader.machine.hasUncommittedWrites()) {
+        committed.add(commit(uncommitted.remove()));
+      }
       uncommitted.add(evaluate(random.nextLong(), uncommitted.isEmpty() ? model : uncommitted.getLast().after));
+      maybeQuery();
     }
     boolean isLost = random.nextInt(8) == 0;
     if (isLost || pipeline.nextInt(3) > 0) {
@@ -137,7 +145,16 @@ class RandomTransactionsTest {
 
   private CommandHandlerOutcome commit(Entry entry) {
     model = entry.after;
-    return follower.apply(leader.apply(entry.outcome));
+    leader.apply(entry.outcome);
+    maybeQuery();
+    return follower.apply(entry.outcome);
+  }
+
+  private void maybeQuery() {
+    if (queries.nextInt(3) == 0) {
+      leader.machine.endBatch();
+      assertEqualsModel(leader);
+    }
   }
 
   private void assertEqualsModel(Replica<State> server) {

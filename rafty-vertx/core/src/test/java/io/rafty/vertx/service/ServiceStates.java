@@ -58,6 +58,8 @@ final class ServiceStates {
   private static final String PIPELINED = "uncommitted writes";
   private static final String PARTLY_COMMITTED = "partly committed";
   private static final String WITHDRAWN = "withdrawn writes";
+  private static final String HIDDEN = "hidden writes";
+  private static final String LOCKS = "migration locks";
   private static final String MERGED = "merged writes";
   private static final String THROWING = "handler throws";
   private static final String STOPPED = "handler stopped";
@@ -73,6 +75,7 @@ final class ServiceStates {
       .state(PIPELINED, seen -> seen.machine.hasUncommittedWrites())
       .state(PARTLY_COMMITTED, seen -> seen.has("uncommitted.store.undoLog.first"))
       .state(WITHDRAWN, seen -> seen.has("uncommitted.withdrawn"))
+      .state(HIDDEN, seen -> seen.has("uncommitted.store.undoLog.hidden"))
       .state("uncommitted timers", seen -> seen.has("uncommitted.timers.changes"))
       .state(MERGED, Observation::hasMerged)
       .state(THROWING, Observation::throwsException)
@@ -89,7 +92,7 @@ final class ServiceStates {
       .state("reserve used up", seen -> seen.headroom(WorkKind.TIMER) <= 0)
       .state("index building", seen -> seen.hasIndex(index -> !Internals.isSet(index, "content.built")))
       .state("index behind", seen -> seen.hasIndex(index -> Internals.isSet(index, "content.marked")))
-      .state("migration locks", seen -> seen.migrations().firstLocking(seen.machine.metadata) > 0)
+      .state(LOCKS, seen -> seen.migrations().firstLocking(seen.machine.metadata) > 0)
       .state("backfilling", seen -> seen.machine.metadata.positions().isBackfilling())
       .state("later migration has ended", Observation::isOutOfOrder)
       .state("pause after a step", Observation::hasFailedStep)
@@ -98,6 +101,10 @@ final class ServiceStates {
       .state("erasing", seen -> seen.has("metadata.omitsHandledEvents"))
       .state("releasing removed collections", seen -> seen.has("uncommitted.store.sweeper.pending"))
       .exclusive("the writes of all uncommitted transactions are withdrawn together", PIPELINED, WITHDRAWN)
+      .exclusive("hidden writes can be redone, and withdrawn writes cannot", HIDDEN, WITHDRAWN)
+      .impossible("each transaction first redoes the hidden writes", List.of(HIDDEN),
+        List.of(MERGED, THROWING, STOPPED, TIMER, STEP))
+      .impossible("each batch during a migration withdraws its writes", List.of(HIDDEN), List.of(LOCKS))
       .exclusive("a state machine does one thing at a time", TIMER, STEP, RESTORE)
       .impossible("no handler runs while writes are withdrawn, or when a restore begins", List.of(WITHDRAWN, RESTORE),
         List.of(MERGED, THROWING, STOPPED, TIMER, STEP))

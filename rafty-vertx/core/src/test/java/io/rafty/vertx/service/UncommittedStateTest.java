@@ -129,8 +129,9 @@ class UncommittedStateTest {
         applyEntryOfAnotherLeader(random);
       } else if (action < 92) {
         continueSnapshot();
-      } else {
+      } else if (action == 92) {
         assertEquals(model.machine.stateDigest().result(), leader.machine.stateDigest().result());
+      } else {
         assertEquals(describe(model.state()), describe(leader.state()));
       }
       assertSameStatus();
@@ -177,6 +178,8 @@ class UncommittedStateTest {
     if (chunks == null) {
       expectedSnapshot = model.snapshot();
       snapshot = Buffer.buffer();
+      // it is not enough for a snapshot that a query has hidden the uncommitted writes
+      assertEquals(describe(model.state()), describe(leader.state()));
       chunks = leader.beginSnapshot();
     } else if (Replica.done(chunks.next()).map(snapshot::appendBuffer).isEmpty()) {
       assertEquals(expectedSnapshot.toString(), snapshot.toString());
@@ -194,6 +197,22 @@ class UncommittedStateTest {
     assertEquals(model.work(), leader.work());
     assertEquals(Optional.empty(), leader.machine.findUnreadable(() -> true).found());
     assertEquals(hadEvaluations, leader.machine.hasUncommittedWrites(), "the status has withdrawn the evaluations");
+  }
+
+  @Test
+  void aQueryHoldsUpTheNextCommandOnlyIfItWouldHaveToRedoVeryManyWrites() {
+    ScriptedService<State, Void> service = ScriptedService.of(State.class);
+    // the first write gives the collection its id
+    service.run(state -> state.padding.add("committed"));
+    service.script((state, step) -> state.padding.add("uncommitted"));
+    int transactions = 0;
+    do {
+      service.leader.evaluate(new ScriptedService.Run());
+      service.leader.machine.endBatch();
+      transactions++;
+      assertEquals("[committed]", service.read(service.leader, State::padding));
+    } while (service.leader.machine.hasUncommittedWrites() && transactions < 1000);
+    assertEquals(513, transactions);
   }
 
   @Test

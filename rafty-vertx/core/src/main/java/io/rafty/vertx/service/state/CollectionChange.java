@@ -40,6 +40,21 @@ record CollectionChange(Operation operation, StoredCollection target, Object key
   }
 
   /**
+   * False if the change has replaced the whole content of its collection, because the new content is not recorded. Also
+   * false for the state's own record, whose collections get other owners when it is replaced.
+   */
+  boolean canBeRedone() {
+    return operation != Operation.CLEAR && operation != Operation.DELETE_ALL
+      && !target.serializer.store().isRoot(target);
+  }
+
+  /** Repeats the change after it was undone. */
+  void redo() {
+    markInIndexes();
+    target.redo(this);
+  }
+
+  /**
    * Tells the indexes that this entry is changing. That is not needed when a top-level map is cleared, because the map
    * then gets a new tree, which its indexes detect.
    */

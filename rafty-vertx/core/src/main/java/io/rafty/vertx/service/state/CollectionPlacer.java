@@ -3,9 +3,32 @@ package io.rafty.vertx.service.state;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Sets the owner of each collection that an entry has stored, moved or removed. */
 final class CollectionPlacer {
+
+  /** The undo record that returns a collection to its former place. {@code owner} is null for a new collection. */
+  record FormerPlace(CollectionsById ids, StoredCollection collection, @Nullable StoredCollection owner,
+                     @Nullable Object slot, int ownerEpoch) implements Runnable {
+
+    @Override
+    public void run() {
+      collection.owner = owner;
+      collection.slot = slot;
+      collection.ownerEpoch = ownerEpoch;
+      if (owner == null) {
+        ids.remove(collection);
+      }
+    }
+
+    /** True if the collection had a place, and has since been moved or removed. */
+    boolean isLeft() {
+      return owner != null && (collection.owner != owner
+        || !owner.isSameSlot(Objects.requireNonNull(slot), Objects.requireNonNull(collection.slot)));
+    }
+  }
 
   private final StateStore store;
   private final CollectionsById ids;
@@ -66,17 +89,7 @@ final class CollectionPlacer {
       throw new UnstorableException("the constructor of a record puts " + collection.serializer.field() + " into two"
         + " fields: keep each argument in its own field");
     }
-    StoredCollection owner = collection.owner;
-    Object slot = collection.slot;
-    int ownerEpoch = collection.ownerEpoch;
-    undoLog.add(() -> {
-      collection.owner = owner;
-      collection.slot = slot;
-      collection.ownerEpoch = ownerEpoch;
-      if (owner == null) {
-        ids.remove(collection);
-      }
-    });
+    undoLog.add(new FormerPlace(ids, collection, collection.owner, collection.slot, collection.ownerEpoch));
     if (places.isEmpty()) {
       collection.owner = null;
     } else {

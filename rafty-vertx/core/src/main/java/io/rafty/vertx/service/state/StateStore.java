@@ -194,6 +194,7 @@ public final class StateStore {
   /** Begins a transaction, and returns the mark of its first write. */
   public int begin() {
     phase.require(StorePhase.IDLE, "begin");
+    undoLog.show(undoLog.mark());
     phase.enter(Phase.OPEN);
     migrationSource = null;
     return mark();
@@ -352,6 +353,16 @@ public final class StateStore {
 
   boolean hasUncommittedWrites() {
     return undoLog.mark() > 0;
+  }
+
+  /**
+   * Hides the uncommitted writes from a query. Each is redone when its transaction is committed, or when the next
+   * transaction begins. Returns false if they must be undone instead. No snapshot may begin while they are hidden,
+   * because it would have the uncommitted {@link #nextId()}.
+   */
+  public boolean hideAll() {
+    phase.require(StorePhase.IDLE, "hideAll");
+    return undoLog.hide();
   }
 
   /** Undoes all uncommitted transactions. */
@@ -517,6 +528,7 @@ public final class StateStore {
   public void commit(StateChange oldest, int entryBytes) {
     phase.require(StorePhase.IDLE, "commit");
     phase.require(oldest.undoRecords <= undoLog.mark(), "the state has the writes of the transaction that it commits");
+    undoLog.show(oldest.undoRecords);
     for (int i = 0; i < oldest.writes.size(); i++) {
       size.writing(oldest.writes.get(i));
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     keep}. {@code abort} may end it at any step after the handler has returned.
  * <li>The oldest uncommitted transaction is committed: {@code commit}.
  * <li>An entry is committed while there is no uncommitted write: {@code beginCommit}, {@code apply}, {@code endCommit}.
- * <li>{@code undoAll}, {@code beginSnapshot} or {@code restore}.
+ * <li>{@code hideAll}, {@code undoAll}, {@code beginSnapshot} or {@code restore}.
  * </ul>
  *
  * <p>Any other order is a bug of the library, after which the state cannot be trusted. Every later check then fails

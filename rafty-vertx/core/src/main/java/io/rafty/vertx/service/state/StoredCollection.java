@@ -121,6 +121,9 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
 
   abstract void undo(CollectionChange write);
 
+  /** Repeats an undone write that {@linkplain CollectionChange#canBeRedone can be redone}. */
+  abstract void redo(CollectionChange write);
+
   /** Returns a view of the current content that later writes do not affect. */
   abstract Frozen freeze();
 

@@ -136,6 +136,16 @@ final class StoredMap extends StoredCollection {
   }
 
   @Override
+  void redo(CollectionChange write) {
+    saveForSnapshot(write.key());
+    if (write.operation() == CollectionChange.Operation.PUT) {
+      entries.put(write.key(), write.value());
+    } else {
+      entries.remove(write.key());
+    }
+  }
+
+  @Override
   void forEachElement(BiConsumer<Object, Object> action) {
     entries.forEach((key, value) -> {
       if (value != null) {

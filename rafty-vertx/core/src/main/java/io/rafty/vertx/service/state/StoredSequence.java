@@ -135,7 +135,7 @@ final class StoredSequence extends StoredCollection {
     gap = 0;
   }
 
-  /** Records a write in the undo log. The argument is null during an undo, which is not recorded. */
+  /** Records a write in the undo log. The argument is null during an undo or a redo, which is not recorded. */
   private void record(@Nullable CollectionChange write) {
     if (write != null) {
       serializer.store().record(write);
@@ -231,6 +231,15 @@ final class StoredSequence extends StoredCollection {
         size = old.size;
         gap = old.gap;
       }
+    }
+  }
+
+  @Override
+  void redo(CollectionChange write) {
+    switch (write.operation()) {
+      case SET -> store((Integer) write.key(), write.value(), null);
+      case INSERT -> insert((Integer) write.key(), write.value(), null);
+      default -> delete((Integer) write.key(), null);
     }
   }
 

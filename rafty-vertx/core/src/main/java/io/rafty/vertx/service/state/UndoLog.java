@@ -2,19 +2,33 @@ package io.rafty.vertx.service.state;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The records that undo the uncommitted changes of a state, oldest first. */
+/**
+ * The records that undo the uncommitted changes of a state, oldest first.
+ *
+ * <p>For a query, the writes can also be <em>hidden</em>: they are taken out of the collections, but keep their
+ * records, so that they can be redone. The ids and the owners of the collections are not hidden.
+ */
 final class UndoLog {
 
   /** After an undo of more records than this, the list is trimmed to release its memory. */
   private static final int MAX_RETAINED_RECORDS = 1 << 16;
+  /**
+   * No more records than this are hidden. A plain transaction has two. Each batch may be followed by a query, which
+   * hides all records again, so without a limit the work would be quadratic in the number of uncommitted writes.
+   */
+  private static final int MAX_HIDDEN_RECORDS = 1024;
 
   private final ArrayList<Runnable> records = new ArrayList<>();
   /** The records before this position belong to committed entries. */
   private int first;
+  /** How many of the newest records are hidden. It is also right after an error has interrupted a method. */
+  private int hidden;
 
   void add(Runnable record) {
     records.add(record);
@@ -29,11 +43,63 @@ final class UndoLog {
     boolean shrinks = mark() - mark > MAX_RETAINED_RECORDS;
     while (mark() > mark) {
       // the record stays until it has run, so that the next undo repeats it after an OutOfMemoryError
-      records.get(records.size() - 1).run();
-      records.remove(records.size() - 1);
+      Runnable newest = records.getLast();
+      if (hidden == 0 || !(newest instanceof CollectionChange)) {
+        newest.run();
+      }
+      records.removeLast();
+      hidden -= hidden > 0 ? 1 : 0;
     }
     if (shrinks) {
       records.trimToSize();
+    }
+  }
+
+  /** Hides all writes. Returns false, without any change, if they must be undone instead. */
+  boolean hide() {
+    if (hidden < mark() && !canHide()) {
+      return false;
+    }
+    for (; hidden < mark(); hidden++) {
+      if (records.get(records.size() - hidden - 1) instanceof CollectionChange write) {
+        write.run();
+      }
+    }
+    return true;
+  }
+
+  /**
+   * A write to a nested collection finds its entry in an indexed map through the owners of that collection. It would
+   * mark the wrong entry, or none, if the collection or one of its owners has been moved or removed since the write.
+   */
+  private boolean canHide() {
+    if (mark() > MAX_HIDDEN_RECORDS) {
+      return false;
+    }
+    Set<StoredCollection> written = new HashSet<>();
+    for (int i = first; i < records.size(); i++) {
+      Runnable record = records.get(i);
+      if (record instanceof CollectionChange write) {
+        if (!write.canBeRedone()) {
+          return false;
+        }
+        for (StoredCollection each = write.target(); each != null && written.add(each); ) {
+          each = each.owner;
+        }
+      } else if (record instanceof CollectionPlacer.FormerPlace former && written.contains(former.collection())
+        && former.isLeft()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Redoes the hidden writes before a mark. */
+  void show(int mark) {
+    for (; mark() - hidden < mark; hidden--) {
+      if (records.get(records.size() - hidden) instanceof CollectionChange write) {
+        write.redo();
+      }
     }
   }
 

@@ -34,6 +34,7 @@ class StorePhaseTest {
       Named.of("a commit within a transaction", store -> write(store).beginCommit(true)),
       Named.of("a snapshot within a transaction", store -> write(store).beginSnapshot()),
       Named.of("a withdrawal within a transaction", store -> write(store).undoAll()),
+      Named.of("hiding within a transaction", store -> write(store).hideAll()),
       Named.of("a transaction that is kept before it is placed", store -> write(store).keep()),
       Named.of("an entry on top of uncommitted writes", store -> {
         keep(store);
