@@ -242,7 +242,7 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
     }
   }
 
-  /** Taken immediately, without a copy: the state consists of trees that never change. */
+  /** Taken immediately, without a copy: the snapshot shares trees and items that no longer change. */
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
     peakBytes = state.common().heapBytes();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Golden;
+import io.rafty.vertx.shared.format.Change;
 import io.rafty.vertx.shared.format.ClaimId;
 import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.format.Condition;
@@ -16,11 +17,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +104,41 @@ class SharedReplicasTest {
       }
       String run = "seed " + seed;
       unread.forEach((chunks, readAtOnce) -> assertEquals(hex(readAtOnce), hex(Shared.all(chunks)), run));
+    }
+  }
+
+  /** The maps grow and shrink, so the cache of their entries is resized, and many keys compete for its slots. */
+  @Test
+  void eachKeyHasItsLatestValueWhetherOrNotASnapshotSharesItsEntry() {
+    for (int seed : Depth.seeds(Depth.of(2, 20)).toArray()) {
+      SplittableRandom random = new SplittableRandom(seed);
+      Shared shared = new Shared();
+      Map<List<String>, Buffer> model = new HashMap<>();
+      Map<ChunkSource, Buffer> unread = new LinkedHashMap<>();
+      for (int i = 0; i < 6_000; i++) {
+        String map = "m" + random.nextInt(2);
+        // the keys have bytes on both sides of the sign bit
+        String key = String.valueOf((char) random.nextInt(256)).repeat(random.nextInt(20) == 0 ? 0 : 1);
+        Optional<Buffer> expected = Optional.ofNullable(model.get(List.of(map, key)));
+        SharedReply reply;
+        if (random.nextBoolean()) {
+          reply = shared.ask(new Query.Get(map, key)).result();
+        } else if (random.nextInt(10) < (i / 1_500 % 2 == 0 ? 9 : 1)) {
+          reply = shared.put(map, key, "v" + i);
+          model.put(List.of(map, key), Buffer.buffer("v" + i));
+        } else {
+          reply = shared.apply(new Command.Remove(map, key, Condition.ANY));
+          model.remove(List.of(map, key));
+        }
+        assertEquals(expected, reply.value(), "seed " + seed + ", request " + i);
+        if (random.nextInt(600) == 0) {
+          unread.put(shared.machine.snapshot().result().orElseThrow(), shared.snapshot());
+        }
+      }
+      Stream<String> keys = model.keySet().stream().filter(id -> id.getFirst().equals("m0")).map(List::getLast);
+      assertEquals(keys.sorted().toList(),
+        shared.ask(new Query.Keys("m0")).result().changes().stream().map(Change::key).toList(), "seed " + seed);
+      unread.forEach((chunks, readAtOnce) -> assertEquals(readAtOnce, Shared.all(chunks), "seed " + seed));
     }
   }
 

@@ -21,11 +21,15 @@ public final class Bytes {
   }
 
   public static Buffer ofKey(String key) {
-    return Buffer.buffer(key.getBytes(StandardCharsets.ISO_8859_1));
+    return Buffer.buffer(keyBytes(key));
+  }
+
+  public static byte[] keyBytes(String key) {
+    return key.getBytes(StandardCharsets.ISO_8859_1);
   }
 
   static Buffer key(Buffer out, String key) {
-    return out.appendInt(key.length()).appendBytes(key.getBytes(StandardCharsets.ISO_8859_1));
+    return out.appendInt(key.length()).appendBytes(keyBytes(key));
   }
 
   public static Buffer blob(Buffer out, Buffer bytes) {

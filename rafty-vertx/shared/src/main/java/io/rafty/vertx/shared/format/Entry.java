@@ -1,21 +1,69 @@
 package io.rafty.vertx.shared.format;
 
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
-/**
- * An entry of a map.
- *
- * @param bytes    the value, which nobody may change; a {@link Buffer} would take 70 bytes more
- * @param revision the revision of the change that wrote the entry
- * @param expires  when the entry expires, in the cluster's time; 0 for never
- * @param lease    the lease whose end removes the entry; 0 for none
- */
-public record Entry(String map, String key, byte[] bytes, long revision, long expires, long lease)
-    implements QuotaCountedItem {
+/** An entry of a map. A put may overwrite it, unless a snapshot or a listing shares it. */
+public final class Entry implements QuotaCountedItem {
 
-  /** This record, its key, the heads of two arrays, a node of the tree, and a reference in a snapshot. */
+  /** This object, the heads of two arrays, a node of the tree, and its references in a cache and in a snapshot. */
   private static final int OVERHEAD = 148;
   private static final int IN_AN_INDEX = 40;
+
+  private final String map;
+  private final byte[] key;
+  private byte[] bytes;
+  private long revision;
+  private long expires;
+  private long lease;
+
+  public Entry(String map, byte[] key, byte[] bytes, long revision, long expires, long lease) {
+    this.map = map;
+    this.key = key;
+    overwrite(bytes, revision, expires, lease);
+  }
+
+  /** Replaces everything but the map and the key. */
+  public void overwrite(byte[] newBytes, long newRevision, long newExpires, long newLease) {
+    bytes = newBytes;
+    revision = newRevision;
+    expires = newExpires;
+    lease = newLease;
+  }
+
+  public String map() {
+    return map;
+  }
+
+  public String key() {
+    return new String(key, StandardCharsets.ISO_8859_1);
+  }
+
+  /** The key, which nobody may change. A {@link String} would take 24 bytes more. */
+  public byte[] keyBytes() {
+    return key;
+  }
+
+  /** The value, which nobody may change. A {@link Buffer} would take 70 bytes more. */
+  public byte[] bytes() {
+    return bytes;
+  }
+
+  /** The revision of the change that wrote the value. */
+  public long revision() {
+    return revision;
+  }
+
+  /** When the entry expires, in the cluster's time; 0 for never. */
+  public long expires() {
+    return expires;
+  }
+
+  /** The lease whose end removes the entry; 0 for none. */
+  public long lease() {
+    return lease;
+  }
 
   /** A copy of the value. */
   public Buffer value() {
@@ -23,28 +71,28 @@ public record Entry(String map, String key, byte[] bytes, long revision, long ex
   }
 
   /** Orders by map, then by key. */
-  public int compareTo(String otherMap, String otherKey) {
-    return map.equals(otherMap) ? key.compareTo(otherKey) : map.compareTo(otherMap);
+  public int compareTo(String otherMap, byte[] otherKey) {
+    return map.equals(otherMap) ? Arrays.compareUnsigned(key, otherKey) : map.compareTo(otherMap);
   }
 
   @Override
   public long size() {
-    return QuotaCountedItem.sizeOf(key, bytes.length);
+    return QuotaCountedItem.sizeOf(key.length, bytes.length);
   }
 
   @Override
   public long heapBytes() {
-    return OVERHEAD + key.length() + bytes.length + (expires > 0 ? IN_AN_INDEX : 0) + (lease > 0 ? IN_AN_INDEX : 0);
+    return OVERHEAD + key.length + bytes.length + (expires > 0 ? IN_AN_INDEX : 0) + (lease > 0 ? IN_AN_INDEX : 0);
   }
 
   public Buffer append(Buffer out) {
-    return Bytes.key(Bytes.text(out, map), key).appendLong(revision).appendLong(expires).appendLong(lease)
-      .appendInt(bytes.length).appendBytes(bytes);
+    return Bytes.text(out, map).appendInt(key.length).appendBytes(key).appendLong(revision).appendLong(expires)
+      .appendLong(lease).appendInt(bytes.length).appendBytes(bytes);
   }
 
   public static Entry read(Bytes.In in) {
     String map = in.text();
-    String key = in.key();
+    byte[] key = in.bytes();
     long revision = in.number();
     long expires = in.number();
     long lease = in.number();

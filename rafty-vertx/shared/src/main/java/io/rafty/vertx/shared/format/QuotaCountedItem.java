@@ -1,11 +1,16 @@
 package io.rafty.vertx.shared.format;
 
-/** An element of the state that counts against its limits. Items are immutable, so snapshots share them. */
+/** An element of the state that counts against its limits. Snapshots share items, which then never change. */
 public interface QuotaCountedItem {
 
   /** The {@link #size()} of an item: 64 bytes, plus two bytes for each character of its name, plus its value. */
   static long sizeOf(String name, int valueBytes) {
-    return 64 + 2L * name.length() + valueBytes;
+    return sizeOf(name.length(), valueBytes);
+  }
+
+  /** The same, for a name of this length. */
+  static long sizeOf(int nameLength, int valueBytes) {
+    return 64 + 2L * nameLength + valueBytes;
   }
 
   /** The bytes that count against a {@link Capacity}. Log replay relies on these numbers: never change them. */

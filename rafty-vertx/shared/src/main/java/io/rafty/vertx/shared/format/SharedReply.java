@@ -38,6 +38,8 @@ public record SharedReply(Status status, long number, Optional<Buffer> value, Li
   }
 
   private static final byte FORMAT = 1;
+  /** The length of a reply without its value and its changes. */
+  private static final int FIXED_BYTES = 18;
 
   public static SharedReply of(Status status) {
     return of(status, 0);
@@ -52,7 +54,8 @@ public record SharedReply(Status status, long number, Optional<Buffer> value, Li
   }
 
   public Buffer encode() {
-    Buffer out = Buffer.buffer().appendByte(FORMAT).appendByte((byte) status.ordinal()).appendLong(number);
+    Buffer out = Buffer.buffer(FIXED_BYTES + value.map(Buffer::length).orElse(0));
+    out.appendByte(FORMAT).appendByte((byte) status.ordinal()).appendLong(number);
     Bytes.maybe(out, value).appendInt(changes.size());
     changes.forEach(change -> change.append(out));
     return out;

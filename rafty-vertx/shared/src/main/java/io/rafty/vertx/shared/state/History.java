@@ -3,12 +3,10 @@ package io.rafty.vertx.shared.state;
 import io.rafty.vertx.shared.format.Change;
 import io.rafty.vertx.shared.format.Limits;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.SequencedMap;
 
 /** The latest changes of all maps, so that a watcher misses none between two polls. The oldest are dropped first. */
 final class History {
@@ -21,15 +19,21 @@ final class History {
   record Gap(long after, long before) {
   }
 
+  /** A change with its size, because the value of the oldest change has long left the CPU's cache. */
+  private record Kept(Change change, long size) {
+  }
+
   private static final int MOST_MAPS = 1000;
 
-  private final TreeMap<Long, Change> changes = new TreeMap<>();
+  /** In the order of their revisions. The slots before {@link #first} are empty. */
+  private final List<Kept> changes = new ArrayList<>();
+  private int first;
   private final List<Gap> gaps = new ArrayList<>();
   /**
    * By map, the oldest first: its latest change that was dropped. So a burst in one map ends no watch of another. This
    * is not replicated, since only this server's watchers depend on it.
    */
-  private final Map<String, Long> droppedOf = new LinkedHashMap<>();
+  private final SequencedMap<String, Long> droppedOf = new LinkedHashMap<>();
   /** Up to this revision, changes of any map may have been dropped. */
   private long droppedOfAll;
   private long dropped;
@@ -37,9 +41,10 @@ final class History {
   private long nextErasureDue;
 
   void add(Change change) {
-    changes.put(change.revision(), change);
-    bytes += change.size();
-    while (changes.size() > Limits.CHANGES || bytes > Limits.CHANGE_BYTES) {
+    Kept kept = new Kept(change, change.size());
+    changes.add(kept);
+    bytes += kept.size;
+    while (changes.size() - first > Limits.CHANGES || bytes > Limits.CHANGE_BYTES) {
       dropOldest();
     }
   }
@@ -54,35 +59,47 @@ final class History {
 
   /** Drops the changes that already existed at the previous call. */
   void erase() {
-    while (!changes.isEmpty() && changes.firstKey() <= nextErasureDue) {
+    while (!changes.isEmpty() && changes.get(first).change.revision() <= nextErasureDue) {
       dropOldest();
     }
     nextErasureDue = latest();
   }
 
   private void dropOldest() {
-    Change oldest = changes.pollFirstEntry().getValue();
-    bytes -= oldest.size();
-    dropped = oldest.revision();
-    droppedOf.remove(oldest.map());
-    droppedOf.put(oldest.map(), dropped);
+    Kept oldest = changes.set(first++, null);
+    if (first > changes.size() / 2) {
+      changes.subList(0, first).clear();
+      first = 0;
+    }
+    bytes -= oldest.size;
+    dropped = oldest.change.revision();
+    droppedOf.putLast(oldest.change.map(), dropped);
     if (droppedOf.size() > MOST_MAPS) {
-      droppedOfAll = droppedOf.remove(droppedOf.keySet().iterator().next());
+      droppedOfAll = droppedOf.pollFirstEntry().getValue();
     }
   }
 
   /** The revision of the latest change, whether it is kept or not. */
   long latest() {
-    return changes.isEmpty() ? dropped : changes.lastKey();
+    return changes.isEmpty() ? dropped : changes.getLast().change.revision();
   }
 
-  Collection<Change> changes() {
-    return changes.values();
+  /** A copy of the changes after a revision. */
+  List<Change> since(long revision) {
+    return keptAfter(revision).stream().map(Kept::change).toList();
   }
 
-  /** The changes after a revision. */
-  Collection<Change> since(long revision) {
-    return changes.tailMap(revision, false).values();
+  private List<Kept> keptAfter(long revision) {
+    int low = first;
+    for (int high = changes.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (changes.get(middle).change.revision() <= revision) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return changes.subList(low, changes.size());
   }
 
   /** The revision of the latest change that was dropped. */
@@ -102,10 +119,11 @@ final class History {
     }
     List<Change> found = new ArrayList<>();
     long size = 0;
-    for (Change change : since(revision)) {
+    for (Kept kept : keptAfter(revision)) {
+      Change change = kept.change;
       if (change.map().equals(map) && change.key().startsWith(prefix)) {
         found.add(change);
-        size += change.size();
+        size += kept.size;
         if (found.size() == Limits.CHANGES_AT_ONCE || size > Limits.BYTES_AT_ONCE) {
           return Optional.of(new Part(found, change.revision()));
         }

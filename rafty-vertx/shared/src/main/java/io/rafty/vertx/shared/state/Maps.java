@@ -1,6 +1,7 @@
 package io.rafty.vertx.shared.state;
 
 import io.rafty.vertx.shared.MapChange.Kind;
+import io.rafty.vertx.shared.format.Bytes;
 import io.rafty.vertx.shared.format.Capacity;
 import io.rafty.vertx.shared.format.Change;
 import io.rafty.vertx.shared.format.Command;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
 /** The maps. An entry expires when its time to live is over, or its lease ends. */
 public final class Maps {
 
-  private static final Comparator<Entry> ORDER = (one, other) -> one.compareTo(other.map(), other.key());
+  private static final Comparator<Entry> ORDER = (one, other) -> one.compareTo(other.map(), other.keyBytes());
+  private static final byte[] EMPTY = {};
 
   /** The heap for a map besides its entries and the characters of its name. */
   private static final int MAP_BYTES = 112;
@@ -39,10 +41,16 @@ public final class Maps {
 
   private final CommonState common;
   private final History history = new History();
+  private final EntryCache cache = new EntryCache();
   private final Map<String, Named> names = new HashMap<>();
   private final TreeSet<Entry> byExpiry = new TreeSet<>(Comparator.comparingLong(Entry::expires).thenComparing(ORDER));
   private final TreeSet<Entry> byLease = new TreeSet<>(Comparator.comparingLong(Entry::lease).thenComparing(ORDER));
   private ImmutableSortedTree<Entry> entries = ImmutableSortedTree.empty(ORDER);
+  /**
+   * A snapshot or a listing may share the entries up to this revision. No other tree has a later entry, so a put
+   * overwrites it, and need not copy its path in the tree.
+   */
+  private long sharedUpTo;
   private long unleasedBytes;
   /** The map that the current command empties. */
   private Optional<String> clearing = Optional.empty();
@@ -60,8 +68,9 @@ public final class Maps {
     history.erase();
   }
 
-  /** The entries of all maps, as they are now. */
-  public ImmutableSortedTree<Entry> all() {
+  /** The entries of all maps, as they are now. Later commands change neither the tree nor its entries. */
+  ImmutableSortedTree<Entry> freeze() {
+    sharedUpTo = common.revision();
     return entries;
   }
 
@@ -77,7 +86,7 @@ public final class Maps {
 
   /** True if an entry of this map has a value that passes the test. */
   public boolean hasValue(String map, Predicate<byte[]> test) {
-    return Stream.generate(entries.from(entry -> entry.compareTo(map, "") < 0)::next).limit(size(map))
+    return Stream.generate(entries.from(entry -> entry.compareTo(map, EMPTY) < 0)::next).limit(size(map))
       .map(Entry::bytes).anyMatch(test);
   }
 
@@ -91,12 +100,25 @@ public final class Maps {
     return unleasedBytes;
   }
 
+  /** The entry is valid until the next command. */
   public Optional<Entry> get(String map, String key) {
-    return entries.first(entry -> entry.compareTo(map, key) < 0).filter(entry -> entry.compareTo(map, key) == 0);
+    return get(map, Bytes.keyBytes(key));
+  }
+
+  private Optional<Entry> get(String map, byte[] key) {
+    Entry cached = cache.get(map, key);
+    if (cached != null) {
+      return Optional.of(cached);
+    }
+    Optional<Entry> found =
+      entries.first(entry -> entry.compareTo(map, key) < 0).filter(entry -> entry.compareTo(map, key) == 0);
+    found.ifPresent(cache::add);
+    return found;
   }
 
   SharedReply put(Command.Put put, Capacity capacity) {
-    Optional<Entry> before = get(put.map(), put.key());
+    byte[] key = Bytes.keyBytes(put.key());
+    Optional<Entry> before = get(put.map(), key);
     if (!put.condition().holds(before)) {
       return refused(before);
     }
@@ -105,11 +127,12 @@ public final class Maps {
     if (full.isPresent()) {
       return full.get();
     }
-    before.ifPresent(this::unlist);
+    Optional<Buffer> previous = before.map(Entry::value);
     long expires = put.ttl() == 0 ? 0 : common.time() + put.ttl();
-    Entry entry = add(new Entry(put.map(), put.key(), put.value().getBytes(), common.next(), expires, put.lease()));
+    Entry given = new Entry(put.map(), key, put.value().getBytes(), common.next(), expires, put.lease());
+    Entry entry = before.isPresent() ? replace(before.get(), given) : add(given);
     addChange(Kind.PUT, entry, entry.revision(), Optional.of(put.value()));
-    return new SharedReply(Status.OK, entry.revision(), before.map(Entry::value), List.of());
+    return new SharedReply(Status.OK, entry.revision(), previous, List.of());
   }
 
   private static SharedReply refused(Optional<Entry> entry) {
@@ -135,7 +158,7 @@ public final class Maps {
   /** Removes an entry of the map that is being emptied. False if there is none. */
   boolean clearOne() {
     clearing = clearing.filter(names::containsKey);
-    clearing.flatMap(map -> entries.first(entry -> entry.compareTo(map, "") < 0))
+    clearing.flatMap(map -> entries.first(entry -> entry.compareTo(map, EMPTY) < 0))
       .ifPresent(entry -> remove(Kind.REMOVED, entry));
     return clearing.isPresent();
   }
@@ -156,7 +179,7 @@ public final class Maps {
 
   /** Removes an entry of a lease that has ended. False if there is none. */
   boolean endOne(long lease) {
-    Entry next = byLease.ceiling(new Entry("", "", new byte[0], 0, 0, lease));
+    Entry next = byLease.ceiling(new Entry("", EMPTY, EMPTY, 0, 0, lease));
     if (next == null || next.lease() != lease) {
       return false;
     }
@@ -166,23 +189,54 @@ public final class Maps {
 
   private void remove(Kind kind, Entry entry) {
     entries = entries.without(entry);
+    cache.remove(entry);
+    cache.fitTo(entries.size());
+    Named map = names.get(entry.map());
+    if (--map.size == 0) {
+      names.remove(map.name);
+      common.takeHeap(-heapBytes(map));
+    }
     unlist(entry);
     addChange(kind, entry, common.next(), Optional.empty());
   }
 
   private void addChange(Kind kind, Entry entry, long revision, Optional<Buffer> value) {
-    history.add(new Change(kind, entry.map(), entry.key(), revision, value));
-    common.observer().entryChanged(entry.map(), entry.key());
+    Change change = new Change(kind, entry.map(), entry.key(), revision, value);
+    history.add(change);
+    common.observer().entryChanged(change.map(), change.key());
   }
 
-  /** Adds an entry whose key is new, or whose predecessor was unlisted. Returns it as it is kept. */
+  /** Adds an entry whose key is new. Returns it as it is kept. */
   Entry add(Entry given) {
     Named map = names.computeIfAbsent(given.map(), Named::new);
-    Entry entry = new Entry(map.name, given.key(), given.bytes(), given.revision(), given.expires(), given.lease());
-    entries = entries.with(entry);
     if (map.size++ == 0) {
       common.takeHeap(heapBytes(map));
     }
+    cache.fitTo(entries.size() + 1);
+    return putCopy(map.name, given.keyBytes(), given);
+  }
+
+  /** Replaces an entry by another with the same key. Returns that as it is kept. */
+  private Entry replace(Entry old, Entry given) {
+    unlist(old);
+    if (old.revision() <= sharedUpTo) {
+      cache.remove(old);
+      return putCopy(old.map(), old.keyBytes(), given);
+    }
+    old.overwrite(given.bytes(), given.revision(), given.expires(), given.lease());
+    list(old);
+    return old;
+  }
+
+  private Entry putCopy(String map, byte[] key, Entry given) {
+    Entry entry = new Entry(map, key, given.bytes(), given.revision(), given.expires(), given.lease());
+    entries = entries.with(entry);
+    list(entry);
+    return entry;
+  }
+
+  /** Adds an entry to the indexes and the counts. */
+  private void list(Entry entry) {
     common.reserve(entry);
     if (entry.expires() > 0) {
       byExpiry.add(entry);
@@ -192,16 +246,10 @@ public final class Maps {
     } else {
       unleasedBytes += entry.size();
     }
-    return entry;
   }
 
   /** Takes an entry out of the indexes and the counts. */
   private void unlist(Entry entry) {
-    Named map = names.get(entry.map());
-    if (--map.size == 0) {
-      names.remove(map.name);
-      common.takeHeap(-heapBytes(map));
-    }
     common.free(entry);
     if (entry.expires() > 0) {
       byExpiry.remove(entry);

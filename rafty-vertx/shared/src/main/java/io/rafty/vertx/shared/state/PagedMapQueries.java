@@ -1,6 +1,7 @@
 package io.rafty.vertx.shared.state;
 
 import io.rafty.vertx.shared.MapChange;
+import io.rafty.vertx.shared.format.Bytes;
 import io.rafty.vertx.shared.format.Change;
 import io.rafty.vertx.shared.format.Entry;
 import io.rafty.vertx.shared.format.Query;
@@ -37,8 +38,9 @@ public final class PagedMapQueries {
    * of a cursor.
    */
   public SharedReply first(State state, String map, String prefix, boolean values) {
+    byte[] start = Bytes.keyBytes(prefix);
     return page(new Cursor(map, prefix, values, state.common().revision(),
-      state.maps().all().from(entry -> entry.compareTo(map, prefix) < 0)));
+      state.maps().freeze().from(entry -> entry.compareTo(map, start) < 0)));
   }
 
   /** The next page, in the same format as the first; {@code LOST} if the cursor was evicted. */

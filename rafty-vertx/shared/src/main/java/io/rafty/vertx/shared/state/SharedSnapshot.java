@@ -62,8 +62,8 @@ public final class SharedSnapshot {
     writer.add(COUNTER, state.counters(),
       (counter, out) -> Bytes.text(out, counter.name()).appendLong(counter.value()));
     writer.add(CLAIM, state.semaphores().all(), Semaphores.Claim::append);
-    writer.add(ENTRY, state.maps().all(), Entry::append);
-    List<Change> changes = withHistory ? new ArrayList<>(history.changes()) : List.of();
+    writer.add(ENTRY, state.maps().freeze(), Entry::append);
+    List<Change> changes = history.since(dropped);
     writer.add(CHANGE, changes, changes.size(), Change::size, Change::append);
     return writer;
   }

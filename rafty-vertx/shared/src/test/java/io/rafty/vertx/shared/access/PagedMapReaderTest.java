@@ -60,6 +60,7 @@ class PagedMapReaderTest {
     solo.clock.pass(0);
     assertFalse(state.isComplete());
 
+    solo.state.put("m", "k998", "new");
     solo.state.apply(new Command.Clear("m"));
     solo.state.put("m", "k999", "new");
 
