@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The threads on which the consumers of a process run. They are separate from the worker pool of Vert.x, which the
- * storage needs. A consumer holds a thread only until its call has returned a Future.
+ * storage needs. A consumer holds a thread for a run of quick calls, or until a slow call has returned a Future.
  *
  * <p>An interrupt does not end every blocking call, for example a read from a {@code java.net.Socket}. Such a thread is
  * <em>abandoned</em>: it stays blocked, and the consumer's next call gets another thread.

@@ -18,6 +18,7 @@ import io.rafty.vertx.service.json.SnapshotLayout;
 import io.rafty.vertx.service.json.StrictRequestValidator;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.service.loop.ConsumerRun;
 import io.rafty.vertx.service.loop.EventRetainingStateMachine;
 import io.rafty.vertx.service.loop.HandlerLimits;
 import io.rafty.vertx.service.loop.HandlerTimer;
@@ -489,8 +490,8 @@ final class TransactionalServiceStateMachine<S, E>
   }
 
   @Override
-  public Future<?> consume(String consumer, long number, String idempotencyKey) {
-    return consumers.call(consumer, metadata.event(number), idempotencyKey);
+  public Future<?> consume(String consumer, ConsumerRun run) {
+    return consumers.call(consumer, run, metadata);
   }
 
   @Override

@@ -159,9 +159,9 @@ class AllowancesTest {
   private void letConsumerNeedAdd(Replica<Db> replica) {
     consumerResult = Future.failedFuture(OverloadRejectionCause.mark(
       new RejectedException(RejectedException.Reason.OVERLOADED, "full"), new Add()));
-    replica.machine.consume("sink", 1, "key");
+    replica.consume("sink", 1);
     consumerResult = hangingCall.future();
-    replica.machine.consume("sink", 1, "key");
+    replica.consume("sink", 1);
   }
 
   private final class Limits implements HandlerLimits, BacklogLimit {

@@ -290,7 +290,7 @@ final class DepotRun {
       ConsumerState consumer = any(ready);
       int event = leader.nextEvent(consumer.name(), committed);
       services.delivered.clear();
-      Replica.done(leader.machine.consume(consumer.name(), consumer.next(), "key"));
+      Replica.done(leader.replica.consume(consumer.name(), consumer.next()));
       assertEquals(List.of(committed.events.get(event - 1)), services.delivered, consumer::toString);
       leader.machine.consumed(consumer.name(), consumer.next());
       leader.handled.put(consumer.name(), event);

@@ -95,7 +95,7 @@ class LimitedTimersTest {
 
   private void consumeAll() {
     while (leader.work().consumers().get(0).next() > 0) {
-      Replica.done(leader.machine.consume("mail", ++consumed, "key"));
+      Replica.done(leader.consume("mail", ++consumed));
       leader.machine.consumed("mail", consumed);
     }
     leader.commitBackground(0);

@@ -183,7 +183,7 @@ class RaisedNumbersTest {
     for (long event = 1; event <= 2; event++) {
       assertEquals(event, server.work().consumers().get(0).next());
       assertEquals(3 - event, server.work().consumers().get(0).lag());
-      server.machine.consume("mail", event, "key");
+      server.consume("mail", event);
       server.machine.consumed("mail", event);
       server.commitBackground(0);
     }

@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.service.loop.ConsumerRun;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.EarlyRefusal;
@@ -88,6 +89,11 @@ final class Replica<S> {
 
   PendingBackgroundWork work() {
     return machine.backgroundWork(time);
+  }
+
+  /** Passes a single event to a consumer. */
+  Future<?> consume(String consumer, long event) {
+    return machine.consume(consumer, new ConsumerRun(event, 1, "key", () -> 0));
   }
 
   CommandHandlerOutcome apply(CommandHandlerOutcome outcome) {

@@ -126,7 +126,7 @@ class RereadTest {
     List.of("zebras", "moles", "ants").forEach(name -> ranking.put(name, name.length()));
     Hook hook = new Hook(JsonObject.of("a", 1), JsonArray.of(1, 2), ranking, new HashSet<>(Arrays.asList("5", null)));
     service.run((state, step) -> step.emit(hook));
-    Replica.done(service.follower.restored().machine.consume("mail", 1, "key"));
+    Replica.done(service.follower.restored().consume("mail", 1));
     assertEquals(List.of(hook), consumed);
     assertEquals(List.copyOf(ranking.keySet()), List.copyOf(((Hook) consumed.get(0)).ranking.keySet()));
   }

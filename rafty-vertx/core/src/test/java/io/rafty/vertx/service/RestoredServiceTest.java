@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.service.loop.ConsumerRun;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -46,6 +47,20 @@ class RestoredServiceTest {
     second.machine.consumed("mail", 2);
     second.commitBackground(0);
     assertFalse(second.snapshot().toString().contains("first"), "no consumer needs those events any more");
+  }
+
+  @Test
+  void aRunEndsWithTheLastEventOfItsClusterBecauseItsKeysNameThatCluster() {
+    shop.leader.machine.useClusterId(() -> "first");
+    shop.run((state, step) -> List.of("a", "b").forEach(step::emit));
+    Replica<Shop> second = restoredIn("second", shop.leader);
+    second.commit(new ScriptedService.Run());
+    assertEquals(List.of("first", "first", "second", "second"), origins(second));
+    assertEquals(List.of(2L, 2L, 4L), LongStream.rangeClosed(1, 3).mapToObj(first -> {
+      ConsumerRun run = new ConsumerRun(first, 10, "key", () -> 0);
+      Replica.done(second.machine.consume("mail", run));
+      return run.event();
+    }).toList());
   }
 
   private String raise(String floor) {

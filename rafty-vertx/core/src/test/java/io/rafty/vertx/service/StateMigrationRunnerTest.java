@@ -287,7 +287,7 @@ class StateMigrationRunnerTest {
     assertEquals(SNAPSHOT, replica.snapshot().toString());
 
     for (Replica<Shop> each : List.of(replica, restored)) {
-      assertEquals(List.of(new PendingBackgroundWork.ConsumerState("mail", true, 1, 2,
+      assertEquals(List.of(new PendingBackgroundWork.ConsumerState("mail", true, 1, 1, 2,
         PendingBackgroundWork.Backlog.SMALL, PendingBackgroundWork.DEFAULT_CALL_MILLIS, Optional.empty())),
         each.work().consumers());
       runUntilIdle(each);

@@ -1,6 +1,7 @@
 package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.service.loop.ConsumerRun;
 import io.rafty.vertx.sim.SimEnv;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -11,17 +12,21 @@ import java.util.function.Function;
 
 /**
  * Calls the application's event consumers, and passes the requests that they send to their cluster to the simulation.
- * Simulated time is paused during a call, so the simulation resumes at the consumer's first request. It then polls
- * every millisecond for further requests and for the end of the call.
+ * Simulated time is paused during a run of calls, so the simulation resumes at the consumer's first request. It then
+ * polls every millisecond for further requests and for the end of the call. That call is the last one of its run,
+ * because later calls would race with the simulation.
  */
 final class EventConsumerRunner {
 
   private static final int POLL_MICROS = 1000;
 
+  /** A pending run. The promise completes when the run has ended or has sent a request. */
+  private record OpenRun(ConsumerRun run, Promise<Void> paused) {
+  }
+
   private final Simulation simulation;
   private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
-  /** A promise for each pending call. It completes when the call has ended or has sent a request. */
-  private final Queue<Promise<Void>> open = new ConcurrentLinkedQueue<>();
+  private final Queue<OpenRun> open = new ConcurrentLinkedQueue<>();
 
   EventConsumerRunner(Simulation simulation) {
     this.simulation = simulation;
@@ -33,24 +38,27 @@ final class EventConsumerRunner {
       return false;
     }
     requests.add(request);
-    open.forEach(Promise::tryComplete);
+    open.forEach(each -> each.run.stop());
+    open.forEach(each -> each.paused.tryComplete());
     return true;
   }
 
   /** Calls a consumer. The result completes on the simulated thread of its server. */
-  Future<Void> call(StateMachineUnderTest machine, SimEnv env, String what,
+  Future<Void> call(StateMachineUnderTest machine, SimEnv env, String what, ConsumerRun run,
                     Function<StateMachine, Future<?>> consumer) {
     Promise<Void> paused = Promise.promise();
     Promise<Void> ended = Promise.promise();
-    open.add(paused);
+    run.neverHoldThread();
+    OpenRun opened = new OpenRun(run, paused);
+    open.add(opened);
     ended.future().onComplete(end -> paused.tryComplete());
-    simulation.watching(() -> machine.attempt(what, own -> {
+    simulation.watching(() -> machine.attempt(what, run::event, own -> {
       Future.succeededFuture().compose(now -> consumer.apply(own).<Void>mapEmpty()).onComplete(ended);
       return paused.future();
     }));
     Promise<Void> result = Promise.promise();
     poll(machine, env, ended.future(), result);
-    return result.future().andThen(end -> open.remove(paused));
+    return result.future().andThen(end -> open.remove(opened));
   }
 
   private void poll(StateMachineUnderTest machine, SimEnv env, Future<Void> ended, Promise<Void> result) {

@@ -1,6 +1,7 @@
 package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.service.loop.ConsumerRun;
 import io.rafty.vertx.service.loop.EventRetainingStateMachine;
 import io.rafty.vertx.service.loop.IndexStatus;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
@@ -79,7 +80,7 @@ final class RehearsedService extends SimulatedService implements EventRetainingS
   }
 
   @Override
-  public Future<?> consume(String consumer, long number, String idempotencyKey) {
+  public Future<?> consume(String consumer, ConsumerRun run) {
     return Future.succeededFuture();
   }
 

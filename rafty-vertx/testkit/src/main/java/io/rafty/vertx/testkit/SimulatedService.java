@@ -1,5 +1,6 @@
 package io.rafty.vertx.testkit;
 
+import io.rafty.vertx.service.loop.ConsumerRun;
 import io.rafty.vertx.service.loop.HandlerLimits;
 import io.rafty.vertx.service.loop.IndexStatus;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
@@ -233,8 +234,8 @@ sealed class SimulatedService extends SimulatedStateMachine implements Transacti
   }
 
   @Override
-  public Future<?> consume(String consumer, long number, String idempotencyKey) {
-    return callConsumer(consumer, own -> ((TransactionalMachine) own).consume(consumer, number, idempotencyKey));
+  public Future<?> consume(String consumer, ConsumerRun run) {
+    return callConsumer(consumer, run, own -> ((TransactionalMachine) own).consume(consumer, run));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.rafty.vertx.ChangePage;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.service.loop.ConsumerRun;
 import io.rafty.vertx.sim.SimEnv;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -237,9 +238,9 @@ sealed class SimulatedStateMachine implements StateMachine
     history().resumedAt(index);
   }
 
-  Future<Void> callConsumer(String name, Function<StateMachine, Future<?>> call) {
+  Future<Void> callConsumer(String name, ConsumerRun run, Function<StateMachine, Future<?>> call) {
     openCalls++;
-    return simulation.consumerCalls().call(machine, env, "the consumer '" + name + "'", call)
+    return simulation.consumerCalls().call(machine, env, "the consumer '" + name + "'", run, call)
       .andThen(end -> openCalls--);
   }
 

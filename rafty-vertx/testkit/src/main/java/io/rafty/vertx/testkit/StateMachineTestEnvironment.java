@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -53,7 +53,6 @@ final class StateMachineTestEnvironment implements AutoCloseable {
   private final Set<StateMachine> used = Collections.newSetFromMap(new IdentityHashMap<>());
   /** The factory of the latest version. Replays use it, since it knows all commands. */
   private Function<TestServer, StateMachines> newest;
-  private final AtomicLong chunksRead = new AtomicLong();
   private volatile CallTime callTime = new CallTime(0, OptionalLong.empty());
   private int replays;
   private boolean stuck;
@@ -138,22 +137,23 @@ final class StateMachineTestEnvironment implements AutoCloseable {
     return TimeUnit.NANOSECONDS.toMillis(callTime.total(real));
   }
 
-  /** Extends the time limit of the running call, which has read a chunk of a large snapshot. From any thread. */
-  void chunkRead() {
-    chunksRead.incrementAndGet();
-  }
-
   /** Makes a call on a context, and waits for its Future. */
   <T> AsyncResult<T> await(Context context, Supplier<String> what, Supplier<Future<T>> call) {
+    return await(context, what, () -> 0, call);
+  }
+
+  /** The same for a long call. Its time limit begins again if its progress has grown. */
+  <T> AsyncResult<T> await(Context context, Supplier<String> what, LongSupplier progress, Supplier<Future<T>> call) {
     callTime = new CallTime(callTime.total(real), OptionalLong.of(real.nanos()));
     try {
-      return awaitEnd(context, what, call);
+      return awaitEnd(context, what, progress, call);
     } finally {
       callTime = new CallTime(callTime.total(real), OptionalLong.empty());
     }
   }
 
-  private <T> AsyncResult<T> awaitEnd(Context context, Supplier<String> what, Supplier<Future<T>> call) {
+  private <T> AsyncResult<T> awaitEnd(Context context, Supplier<String> what, LongSupplier progress,
+                                      Supplier<Future<T>> call) {
     BlockingQueue<AsyncResult<T>> end = new ArrayBlockingQueue<>(1);
     context.runOnContext(nothing -> {
       try {
@@ -163,14 +163,14 @@ final class StateMachineTestEnvironment implements AutoCloseable {
       }
     });
     try {
-      long chunksBefore;
+      long before;
       do {
-        chunksBefore = chunksRead.get();
+        before = progress.getAsLong();
         AsyncResult<T> result = end.poll(options.getCallTimeout(), TimeUnit.MILLISECONDS);
         if (result != null) {
           return result;
         }
-      } while (chunksRead.get() > chunksBefore);
+      } while (progress.getAsLong() > before);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       stuck = true;

@@ -22,6 +22,7 @@ import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -29,8 +30,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -117,6 +122,35 @@ class TestClusterTest {
       List.of("a", "b").forEach(text -> node.get().request(new Order(text)).await());
       cluster.advance(Duration.ofSeconds(1));
       assertEquals(List.of("0a", "1b"), node.get().read(new Sent()).await());
+    }
+  }
+
+  @Test
+  void aConsumerGetsRunsOfEventsThatEndWhenItSendsARequest() {
+    AtomicReference<ServiceNode<String>> node = new AtomicReference<>();
+    AtomicInteger calls = new AtomicInteger();
+    Service<Mails, String> mails = Service.create("mails", Mails.class, String.class)
+      .command(Order.class, (state, order, step) -> {
+        Collections.nCopies(100, order.text).forEach(step::emit);
+        return null;
+      })
+      .query(Sent.class, (state, query, now) -> state.sent)
+      .consumer("mail", (text, key) -> {
+        if (calls.incrementAndGet() == 40) {
+          node.get().read(new Sent());
+        }
+        return Future.future(done -> Vertx.currentContext().runOnContext(later -> done.complete()));
+      });
+    try (TestCluster cluster = TestCluster.create(3, server -> mails.newMachine())) {
+      node.set(mails.on(cluster.node(cluster.leader())));
+      node.get().request(new Order("a")).await();
+      Set<Integer> callsBetweenRuns = new HashSet<>();
+      for (int millis = 0; millis < 100; millis++) {
+        cluster.advance(Duration.ofMillis(1));
+        callsBetweenRuns.add(calls.get());
+      }
+      callsBetweenRuns.remove(0);
+      assertEquals(Set.of(40, 100), callsBetweenRuns);
     }
   }
 

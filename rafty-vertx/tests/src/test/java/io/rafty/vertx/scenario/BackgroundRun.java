@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,12 +28,13 @@ import java.util.stream.LongStream;
 /**
  * A consumer that often fails or hangs, and a migration after a rolling upgrade, under crashes, partitions, leader
  * changes and snapshots. An operator skips some events whose calls hang. The service keeps hardly any events beyond
- * those that the consumer needs.
+ * those that the consumer needs. Calls end at once or later, so failures and skips also occur in the middle of a run.
  */
 public final class BackgroundRun {
 
   public static final String CONSUMED = "a consumer gets every event in order";
   public static final String ONE_CALL = "a consumer gets one call at a time";
+  public static final String NO_REPEAT = "a server repeats no event that its consumer has handled";
   public static final String MIGRATED = "a migration visits each element once, unseen";
 
   private static final List<String> IDS = List.of("a", "b", "c");
@@ -73,6 +75,8 @@ public final class BackgroundRun {
   private final List<Call> hanging = new ArrayList<>();
   /** The events that the consumer has handled, or that the operator has asked to skip. */
   private final Set<Long> finished = new HashSet<>();
+  /** For the calls of each server, the last event whose call has succeeded at once. */
+  private final Map<List<Call>, Long> handledAtOnce = new IdentityHashMap<>();
   /** This event and all earlier events are {@link #finished}. */
   private long handledUpTo;
   private int version;
@@ -147,6 +151,7 @@ public final class BackgroundRun {
     demand(event <= handledUpTo + 1, CONSUMED, "event " + event + " came after " + handledUpTo);
     demand(keys.computeIfAbsent(event, first -> key).equals(key) && key.endsWith(":" + event), CONSUMED,
       "event " + event + " has the key " + key);
+    demand(event > handledAtOnce.getOrDefault(callsOfServer, 0L), NO_REPEAT, "event " + event + " came again");
     callsOfServer.removeIf(earlier -> mayBeOverlapped(earlier, call));
     demand(callsOfServer.isEmpty(), ONE_CALL, call + " overlaps with " + callsOfServer);
     // the calls that hang end during a later call, where they could be mistaken for that call
@@ -156,7 +161,11 @@ public final class BackgroundRun {
       throw new IllegalStateException("the mail server is down");
     }
     callsOfServer.add(call);
-    if (dice.nextInt(12) > 0) {
+    if (dice.nextBoolean()) {
+      handledAtOnce.put(callsOfServer, event);
+      finish(event);
+      call.outcome.complete();
+    } else if (dice.nextInt(8) > 0) {
       endSoon(call, dice.nextInt(8) == 0);
     } else {
       hanging.add(call);

@@ -12,13 +12,18 @@ import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +34,11 @@ class BlockedConsumerTest {
   record Notes(List<String> all) {
   }
 
-  record Emit(String event) implements Command<Void> {
+  record Emit(List<String> events) implements Command<Void> {
+
+    Emit(String event) {
+      this(List.of(event));
+    }
   }
 
   private static final Duration SHORT = Duration.ofMillis(50);
@@ -51,7 +60,7 @@ class BlockedConsumerTest {
   private ServiceNode<String> start(Duration limit, Service.EventHandler<String> handler) {
     Service<Notes, String> service = Service.create("notes", Notes.class, String.class).consumer("mail", limit, handler)
       .command(Emit.class, (notes, emit, step) -> {
-        step.emit(emit.event);
+        emit.events.forEach(step::emit);
         return null;
       });
     server = RaftVerticle.create(new RaftOptions().setNodeId("a").setHost("127.0.0.1").setPort(0)
@@ -86,6 +95,48 @@ class BlockedConsumerTest {
     began.future().await();
     node.skipEvent("mail", 1).await();
     assertEquals("second", handled.future().await());
+  }
+
+  @Test
+  void anEventThatBlocksWithinARunIsShownAndCanBeSkipped() {
+    ServiceNode<String> node = start(ENDLESS, (event, key) -> event.equals("stuck") || event.equals("last")
+      ? handle(event, event.equals("stuck")) : Future.succeededFuture(calls.incrementAndGet()));
+    node.request(new Emit(List.of("second", "third", "stuck", "last"))).await();
+    began.future().await();
+    Promise<Long> shown = Promise.promise();
+    vertx.setPeriodic(10, timer -> node.pendingEvents().onSuccess(pending -> pending.stream()
+      .filter(event -> event.json().contains("stuck")).forEach(event -> shown.tryComplete(event.number()))));
+    assertTrue(node.skipEvent("mail", shown.future().await()).await());
+    assertEquals("last", handled.future().await());
+    assertEquals(3, calls.get());
+  }
+
+  @Test
+  void theCallsOfARunComeOneAtATimeAndNeverOnTheEventLoop() {
+    List<String> events = IntStream.range(0, 300).mapToObj(Integer::toString).toList();
+    Queue<String> seen = new ConcurrentLinkedQueue<>();
+    ServiceNode<String> node = start(ENDLESS, (event, key) -> {
+      boolean proper = calls.incrementAndGet() == 1 && !Context.isOnVertxThread() && !Thread.interrupted();
+      seen.add(proper ? event : "an improper call for " + event);
+      Promise<Integer> done = Promise.promise();
+      Runnable end = () -> done.complete(calls.decrementAndGet());
+      switch (seen.size() % 5) {
+        case 0 -> Vertx.currentContext().runOnContext(later -> end.run());
+        case 1 -> CompletableFuture.runAsync(end);
+        case 2 -> {
+          end.run();
+          Thread.currentThread().interrupt();
+        }
+        default -> end.run();
+      }
+      if (event.equals(events.getLast())) {
+        handled.tryComplete(event);
+      }
+      return done.future();
+    });
+    node.request(new Emit(events)).await();
+    handled.future().await();
+    assertEquals(events, seen.stream().skip(1).toList());
   }
 
   @Test

@@ -8,12 +8,16 @@ import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.Promise;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Passes events to one consumer on the leader, one call at a time. Retries each event until the call succeeds. */
+/**
+ * Passes events to one consumer on the leader, one {@link ConsumerRun} at a time. Retries each event until the call
+ * succeeds.
+ */
 final class EventConsumerDispatcher {
 
   /**
@@ -42,36 +46,42 @@ final class EventConsumerDispatcher {
     void ended(boolean succeeded, long nanos);
   }
 
+  /** A run in progress, and the outcome of its last call. */
+  private record Attempt(ConsumerRun run, Promise<Void> outcome) {
+  }
+
   private final NodeContext context;
   private final TransactionalMachine machine;
   private final String name;
-  private final LongFunction<String> idempotencyKey;
+  /** Returns the idempotency key of an event, without the number at its end. */
+  private final LongFunction<String> keyPrefix;
   private final BooleanSupplier leads;
   private final Runnable ended;
   private final CallListener calls;
   private final BulkWork work;
-  /** True while a call is scheduled, is running, or is waiting for its retry. */
-  private boolean busy;
+  private final RedeliveryLimit limit = new RedeliveryLimit();
   /** The timer for the retry of a failed call; null if no retry is pending. */
   private Env.@Nullable Timer backoff;
-  /** The outcome of the call in progress; null if there is no such call. */
-  private @Nullable Promise<Void> current;
+  private @Nullable Attempt current;
   private Env.Timer timeout = () -> { };
   private long callMillis = PendingBackgroundWork.DEFAULT_CALL_MILLIS;
   /** When the current call began. The time for which it has waited for a thread does not count. */
   private long callBegan;
+  private long stored;
+  private long lastEvent;
+  /** The event of the current or next call; 0 if there is none. */
   private long event;
   private long firstCallAt;
   private long retryDelay = FIRST_RETRY_DELAY_MILLIS;
   private Optional<Throwable> failure = Optional.empty();
 
   EventConsumerDispatcher(NodeContext context, TransactionalMachine machine, String name,
-                          LongFunction<String> idempotencyKey, BooleanSupplier leads, Runnable ended,
+                          LongFunction<String> keyPrefix, BooleanSupplier leads, Runnable ended,
                           CallListener calls) {
     this.context = context;
     this.machine = machine;
     this.name = name;
-    this.idempotencyKey = idempotencyKey;
+    this.keyPrefix = keyPrefix;
     this.leads = leads;
     this.ended = ended;
     this.calls = calls;
@@ -79,87 +89,132 @@ final class EventConsumerDispatcher {
   }
 
   /**
-   * Schedules the next call, if possible. The call is deferred, because application code must not run within a turn of
+   * Schedules the next run, if possible. The run is deferred, because application code must not run within a turn of
    * the node's loop.
    */
   void look(boolean leading, PendingBackgroundWork.ConsumerState state) {
     callMillis = state.callMillis();
-    boolean skipped = leading && state.next() != event;
-    boolean waits = state.threadShortage().isPresent();
-    if (backoff != null && skipped) {
+    stored = state.stored();
+    lastEvent = stored + state.lag();
+    if (current != null) {
+      watch(current.run, leading, state.threadShortage().isPresent());
+    } else if (backoff != null && leading && stored >= event) {
       backoff.cancel();
       backoff = null;
-    } else if (current != null && (skipped || (waits && !leading))) {
-      endCall();
-      machine.interruptConsumer(name);
-    } else if (busy) {
-      callBegan = waits ? context.now() : callBegan;
-      return;
     }
-    busy = false;
-    long next = leading ? state.next() : 0;
+    if (current == null && backoff == null) {
+      moveTo(leading && state.next() <= lastAllowed() ? state.next() : 0);
+      if (event > 0) {
+        context.pause(work, this::beginRun);
+      }
+    }
+  }
+
+  /** Abandons the current call if its event was skipped, or if it has no thread yet and this server no longer leads. */
+  private void watch(ConsumerRun run, boolean leading, boolean waits) {
+    // stop first, or the run could advance to a call that must not be abandoned
+    if (!leading || stored >= run.event()) {
+      run.stop();
+    }
+    catchUp(run);
+    if (leading ? stored >= event : waits) {
+      endRun();
+      machine.interruptConsumer(name);
+    } else if (waits) {
+      callBegan = context.now();
+    }
+  }
+
+  /** Accounts for the calls that have succeeded within the run since it was last looked at. */
+  private void catchUp(ConsumerRun run) {
+    long reached = run.event();
+    if (reached > event) {
+      for (long handled = event; handled < reached; handled++) {
+        calls.ended(true, run.beganAt(handled + 1) - run.beganAt(handled));
+        limit.count(TimeUnit.NANOSECONDS.toMillis(run.beganAt(handled)));
+      }
+      moveTo(reached);
+      callBegan = Math.max(callBegan, TimeUnit.NANOSECONDS.toMillis(run.beganAt(reached)));
+    }
+  }
+
+  private void moveTo(long next) {
     if (next != event) {
       event = next;
       firstCallAt = context.now();
       retryDelay = FIRST_RETRY_DELAY_MILLIS;
       failure = Optional.empty();
     }
-    if (event > 0) {
-      busy = true;
-      context.pause(work, this::call);
-    }
   }
 
-  private void call() {
-    if (!leads.getAsBoolean()) {
+  private long lastAllowed() {
+    return Math.min(lastEvent, stored + limit.events(context.now()));
+  }
+
+  private void beginRun() {
+    long maxEvents = lastAllowed() - event + 1;
+    if (event == 0 || maxEvents <= 0 || !leads.getAsBoolean()) {
       release();
       return;
     }
-    long started = context.env().nanos();
-    Promise<Void> outcome = Promise.promise();
-    ExceptionSafeCalls.call(() -> machine.consume(name, event, idempotencyKey.apply(event)).mapEmpty())
-      .onComplete(done -> outcome.tryComplete(), outcome::tryFail);
+    ConsumerRun run = new ConsumerRun(event, Math.toIntExact(maxEvents), keyPrefix.apply(event), context.env()::nanos);
+    Attempt attempt = new Attempt(run, Promise.promise());
+    current = attempt;
+    ExceptionSafeCalls.call(() -> machine.consume(name, run).mapEmpty())
+      .onComplete(done -> attempt.outcome.tryComplete(), attempt.outcome::tryFail);
     work.spendTimed(0);
-    current = outcome;
     callBegan = context.now();
-    timeout = outcome.future().isComplete() ? () -> { } : context.after(callMillis, () -> checkTime(outcome));
-    context.back(outcome.future(), (done, cause) -> {
-      calls.ended(cause == null, context.env().nanos() - started);
-      if (!outcome.equals(current)) {
-        return;
-      }
-      endCall();
-      if (cause == null) {
-        machine.consumed(name, event);
-        release();
-      } else {
-        failed(cause);
-      }
-    });
+    timeout = attempt.outcome.future().isComplete() ? () -> { } : context.after(callMillis, () -> checkTime(attempt));
+    context.back(attempt.outcome.future(), (done, cause) -> runEnded(attempt, cause));
   }
 
-  private void checkTime(Promise<Void> outcome) {
-    // have the consumer's state checked again, which moves callBegan forward if the call is still waiting for a thread
+  private void runEnded(Attempt attempt, @Nullable Throwable cause) {
+    boolean abandoned = !attempt.equals(current);
+    if (!abandoned) {
+      catchUp(attempt.run);
+    }
+    long lastCallBegan = attempt.run.beganAt(attempt.run.event());
+    calls.ended(cause == null, context.env().nanos() - lastCallBegan);
+    if (abandoned) {
+      return;
+    }
+    endRun();
+    if (cause == null) {
+      limit.count(TimeUnit.NANOSECONDS.toMillis(lastCallBegan));
+      machine.consumed(name, event);
+      release();
+    } else {
+      failed(cause);
+    }
+  }
+
+  private void checkTime(Attempt attempt) {
+    attempt.run.stop();
+    // have the consumer's state checked again, which moves callBegan forward if a later call of the run has begun, or
+    // if the call is still waiting for a thread
     ended.run();
-    if (!outcome.equals(current)) {
+    if (!attempt.equals(current)) {
       return;
     }
     long left = callBegan + callMillis - context.now();
     if (left > 0) {
-      timeout = context.after(left, () -> checkTime(outcome));
-    } else if (outcome.tryFail(new TimeLimitException(callMillis))) {
+      timeout = context.after(left, () -> checkTime(attempt));
+    } else if (attempt.outcome.tryFail(new TimeLimitException(callMillis))) {
       machine.interruptConsumer(name);
     }
   }
 
-  private void endCall() {
+  private void endRun() {
+    if (current != null) {
+      current.run.stop();
+    }
     timeout.cancel();
     current = null;
   }
 
   /** Interrupts the threads that the consumer still holds. A failure must not keep the node from stopping. */
   void close() {
-    endCall();
+    endRun();
     ExceptionSafeCalls.run(() -> machine.interruptConsumer(name));
   }
 
@@ -175,7 +230,6 @@ final class EventConsumerDispatcher {
 
   private void release() {
     backoff = null;
-    busy = false;
     ended.run();
   }
 

@@ -27,13 +27,14 @@ public record PendingBackgroundWork(List<ConsumerState> consumers, Optional<Migr
    * A consumer that has a replicated position.
    *
    * @param defined false if this server's code does not define the consumer
+   * @param stored that position, which is the number of the last handled event
    * @param lag the number of events after that position
-   * @param next the number of the next event that can be delivered now; 0 if there is none
+   * @param next the number of the next event that this server can deliver; 0 if there is none
    * @param callMillis the time limit for one call
    * @param threadShortage why its current call has no thread yet; empty unless that call is waiting
    */
-  public record ConsumerState(String name, boolean defined, long lag, long next, Backlog backlog, long callMillis,
-                              Optional<String> threadShortage) {
+  public record ConsumerState(String name, boolean defined, long stored, long lag, long next, Backlog backlog,
+                              long callMillis, Optional<String> threadShortage) {
   }
 
   /**

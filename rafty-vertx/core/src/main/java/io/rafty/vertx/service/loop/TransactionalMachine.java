@@ -117,10 +117,12 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   PendingBackgroundWork backgroundWork(long clusterMillis);
 
   /**
-   * Passes an event to a consumer. The Future may complete on any thread. It fails with a
-   * {@link BlockedConsumerException} if the consumer cannot get another thread.
+   * Passes the events of a run to a consumer, until a call fails or the run cannot advance. The run may end earlier,
+   * and never includes events of two {@linkplain #clusterOfEvent clusters}. The Future has the outcome of the last
+   * call, and may complete on any thread. It fails with a {@link BlockedConsumerException} if the consumer cannot get
+   * another thread.
    */
-  Future<?> consume(String consumer, long number, String idempotencyKey);
+  Future<?> consume(String consumer, ConsumerRun run);
 
   /**
    * Abandons the calls of that consumer that have not returned their Futures yet. Their threads are interrupted, and a

@@ -15,12 +15,32 @@ import java.util.stream.Stream;
 final class ServiceMutations {
 
   private static final String MACHINE = "service/TransactionalServiceStateMachine";
+  private static final String DISPATCHER = "service/loop/EventConsumerDispatcher";
+  private static final String TRACKER = "service/EventConsumerTracker";
+  private static final Trial BACKGROUND = withMutatedService(BackgroundRun.class);
   private static final Trial EXHAUSTION = withMutatedService(ExhaustionRun.class);
 
   private ServiceMutations() {
   }
 
   static List<Mutation> all() {
+    return Stream.concat(ofTransactions().stream(), ofConsumers().stream()).toList();
+  }
+
+  private static List<Mutation> ofConsumers() {
+    return Stream.of(
+      edit("A failed call of a consumer counts as handled", "Consumers", DISPATCHER,
+        "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED),
+      edit("A run goes on although its call has not completed", "Consumers", TRACKER,
+        "while (call.succeeded() &&", "while (!call.failed() &&", BackgroundRun.CONSUMED, BackgroundRun.ONE_CALL),
+      edit("The current event of a run counts as handled", "Consumers", TRACKER,
+        "run.event() - 1);", "run.event());", BackgroundRun.CONSUMED),
+      edit("A run that fails begins again at its first event", "Consumers", TRACKER,
+        "run.event() - 1);", "0);", BackgroundRun.NO_REPEAT))
+      .map(bug -> bug.by(BACKGROUND)).toList();
+  }
+
+  private static List<Mutation> ofTransactions() {
     return List.of(
       edit("A leader brings the time only once", "Alarms", "node/machine/AlarmScheduler",
         "underway = false;", "", ServiceRun.DEADLINES).by(ServiceRun::run),
@@ -55,8 +75,6 @@ final class ServiceMutations {
       edit("A hidden write to a map is lost", "Transactions", "service/state/StoredMap",
         "entries.put(write.key(), write.value());", "", TransactionRun.OUTCOMES)
         .by(withMutatedService(TransactionRun.class)),
-      edit("A failed call of a consumer counts as handled", "Consumers", "service/loop/EventConsumerDispatcher",
-        "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(withMutatedService(BackgroundRun.class)),
       edit("A command waits for the timers that timers schedule", "Timers", "service/TimerQueue",
         "first(chained, arrivedAt)", "first(chained, now)", ExhaustionRun.COMMANDS).by(EXHAUSTION),
       edit("A timer that the code cannot read is deleted", "Timers", MACHINE,
