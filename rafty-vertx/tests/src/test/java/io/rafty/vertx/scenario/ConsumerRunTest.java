@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -157,6 +158,7 @@ class ConsumerRunTest {
 
   /** A call of 50 microseconds allows 5,000 events in 250 ms, of which at least the last 125 ms count. */
   @ParameterizedTest
+  @Tag("full")
   @CsvSource({"0, 0, 10000, 10000", "0, 250, 1000, 1000", "50, 0, 2000, 5000"})
   void aNewLeaderRepeatsAtMostWhatWasHandledRecently(int callMicros, int idleMillis, int least, int most) {
     int before = 12_000;
