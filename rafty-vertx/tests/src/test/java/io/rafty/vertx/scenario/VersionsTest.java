@@ -95,6 +95,21 @@ class VersionsTest {
   }
 
   @Test
+  void aServerAtTheAddressOfAnotherMemberDoesNotSpeakForItsVersion() {
+    tallies.start();
+    cluster.await(cluster.request("a", "x"));
+    cluster.server("c").kill();
+    run("a", 2);
+    cluster.server("b").kill();
+    cluster.server("b").moveTo("c");
+    cluster.server("b").start();
+    cluster.run(15_000);
+
+    assertEquals(1, reached("a"), "c still has version 1");
+    assertTrue(cluster.await(cluster.server("a").node().inspect("c").map(false).otherwise(true)));
+  }
+
+  @Test
   void aWitnessDoesNotBlockTheVersionOfANewCluster() {
     cluster.limits(options -> options.setWitness(options.getNodeId().equals("c"))).start("a", "b", "c");
     cluster.runUntil("a runs", 5_000, () -> cluster.server("a").state().running());

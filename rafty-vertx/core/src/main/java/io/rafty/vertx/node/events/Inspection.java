@@ -280,7 +280,8 @@ public final class Inspection {
     Env.Timer patience = env.schedule(context.options().getMaxElectionTimeout(),
       () -> promise.tryFail(silent(member, "no response before the timeout", MissingReportCause.Cause.UNKNOWN)));
     promise.future().onComplete(end -> patience.cancel());
-    send(member, clusterId, question).map(JsonObject::new).onComplete(answer -> env.execute(() -> {
+    Future<JsonObject> response = send(member, clusterId, question).map(JsonObject::new);
+    response.compose(json -> requireAuthor(member, json)).onComplete(answer -> env.execute(() -> {
       if (answer.succeeded()) {
         MemberReport.readDisk(answer.result()).flatMap(DiskSpace::freeBytes)
           .ifPresent(free -> freeSpace.put(member.id(), new FreeSpace(free, env.now())));
@@ -291,6 +292,13 @@ public final class Inspection {
       }
     }));
     return promise.future();
+  }
+
+  /** Another server of the cluster may have taken the member's address. Its report says nothing about the member. */
+  private static Future<JsonObject> requireAuthor(Member member, JsonObject response) {
+    Optional<String> other = MemberReport.readState(response).id().filter(id -> !id.equals(member.id()));
+    return other.isEmpty() ? Future.succeededFuture(response)
+      : Future.failedFuture("server '" + other.get() + "' responds at that address");
   }
 
   private Future<Buffer> send(Member member, String clusterId, Buffer question) {
