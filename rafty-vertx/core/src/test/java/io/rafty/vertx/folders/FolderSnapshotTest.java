@@ -157,6 +157,20 @@ class FolderSnapshotTest {
   }
 
   @Test
+  void theLeftoversOfACrashDoNotShowInARestoreOfOtherFiles() throws IOException {
+    List<Map<String, String>> crashes = new ArrayList<>();
+    restore(ChunkSource.ofFolder(VERTX, source), watched(step -> crashes.add(content(server)))).await();
+    Map<String, String> other = Map.of("a", "");
+    Path otherSource = fill(temporary.resolve("other"), other);
+    for (int crash = 0; crash < crashes.size(); crash++) {
+      Path again = fill(temporary.resolve("crash " + crash), crashes.get(crash)).resolve("db");
+      ChunkSource.ofFolder(VERTX, otherSource).toFolder(VERTX, again).await();
+      assertEquals(other, content(again));
+      assertEquals(List.of(again), FolderSnapshotFiles.children(again.getParent()));
+    }
+  }
+
+  @Test
   @Tag("full")
   void truncatedChunksChangeNothing() throws IOException {
     Buffer all = bytes(source);

@@ -61,6 +61,9 @@ class BackupTest {
       AtomicBoolean on = new AtomicBoolean(true);
       Future<KvResult> loaded =
         Future.future(end -> servers.vertx().runOnContext(begin -> load(servers, "1", on).onComplete(end)));
+      // the leftovers of killed downloads: one is longer than the backup, and one is shorter
+      Files.write(temp.resolve("monday.backup.part"), new byte[1 << 20]);
+      Files.writeString(temp.resolve("other.backup.part"), "RAFTY");
       Program.run("backup", "http://" + servers.address("2"), file).ends(ExitCode.OK);
       Program.run("backup", servers.address("3") + "/", temp.resolve("other.backup")).ends(ExitCode.OK);
       on.set(false);

@@ -11,6 +11,7 @@ import io.rafty.vertx.cluster.internal.group.MarkerHistory.Cause;
 import io.rafty.vertx.cluster.internal.group.MarkerHistory.Marker;
 import io.rafty.vertx.cluster.internal.group.SavedMarkers;
 import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.log.Leftovers;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.World;
 import io.vertx.core.buffer.Buffer;
@@ -109,6 +110,7 @@ class MarkerFileTest {
       while (disk.busy()) {
         world.step(Long.MAX_VALUE);
       }
+      Leftovers.put(disk, "rafty-markers.part", world.split("leftover"));
       submitWrite(disk, NEW);
       outcomes.add(new MarkerFile(disk.crash()).read());
     }

@@ -35,6 +35,11 @@ class JournalCrashTest {
     pairs.check(20_000, seed -> VariedJournalHistory.run(seed, pairs));
   }
 
+  /** One seed of that test, for planted bugs. */
+  void playVariedHistory(int seed) {
+    VariedJournalHistory.run(seed, JournalStates.create());
+  }
+
   @Test
   @Tag("full")
   void thePowerMayFailAtEveryStepOfAHistory() {

@@ -4,6 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.StatePairs;
 import io.rafty.vertx.log.SnapshotStates.State;
+import io.rafty.vertx.log.snapshots.SnapshotFile;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -32,6 +33,7 @@ final class SnapshotHistory {
   private final SplittableRandom random;
   /** Separate, so that the histories without readers, replacements and late faults stay as they are. */
   private final SplittableRandom variety;
+  private final SplittableRandom leftovers;
   private final boolean isVaried;
   private final Set<State> states = EnumSet.noneOf(State.class);
   /** Readers that stay open while later snapshots are written. */
@@ -87,6 +89,7 @@ final class SnapshotHistory {
   SnapshotHistory(long seed, UnaryOperator<Disk> bug, Map<String, Integer> counts) {
     random = new SplittableRandom(seed);
     variety = new SplittableRandom(~seed);
+    leftovers = new SplittableRandom(seed).split();
     isVaried = variety.nextBoolean();
     this.bug = bug;
     this.counts = counts;
@@ -186,6 +189,10 @@ final class SnapshotHistory {
     random.nextBytes(data);
     SnapshotMeta meta = new SnapshotMeta(index, 1, Configuration.NONE, 1);
     report("snapshot of entry " + index + ", " + data.length + " bytes");
+    if (isVaried && leftovers.nextInt(4) == 0) {
+      report("an earlier attempt could not delete its file");
+      Leftovers.put(disk, SnapshotFile.of(meta).name() + ".part", leftovers);
+    }
     int cut = random.nextInt(data.length + 1);
     Buffer all = Buffer.buffer(data);
     states.add(replaces ? State.REPLACEMENT : State.LATER_SNAPSHOT);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.StatePairs;
+import io.rafty.vertx.log.journal.JournalFolder;
 import io.rafty.vertx.log.segments.HardStateFile;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.sim.SimDisk;
@@ -21,15 +22,18 @@ import java.util.stream.Stream;
 
 /**
  * Like {@link JournalHistory}, but with conditions that coincide: up to six groups overlap their operations, a fault
- * hits any step, and a start may find the journal damaged. In the end, an erasure must leave no entry in any file.
+ * hits any step, and a start may find the journal damaged, or the leftover of an earlier start. In the end, an erasure
+ * must leave no entry in any file.
  */
 final class VariedJournalHistory {
 
+  private static final String UNFINISHED = "parked.part";
   private static final int LIVES = 6;
   /** Every second life ends during its recovery, or soon after it. */
   private static final int SHORT_LIFE_STEPS = 40;
 
   private final SplittableRandom random;
+  private final SplittableRandom leftovers;
   private final StatePairs<JournalStates.Moment> pairs;
   private final VirtualTime time = new VirtualTime();
   private final List<String> story = new ArrayList<>();
@@ -43,6 +47,7 @@ final class VariedJournalHistory {
   private VariedJournalHistory(long seed, StatePairs<JournalStates.Moment> pairs) {
     this.pairs = pairs;
     random = new SplittableRandom(seed);
+    leftovers = new SplittableRandom(~seed);
     shared = emptyDisk();
     Stream.of("a", "a.1", "b", "c", "d", "e").limit(oneIn(2) ? 6 : 2 + random.nextInt(2))
       .forEach(name -> groups.add(new Group(name)));
@@ -79,9 +84,20 @@ final class VariedJournalHistory {
       crash(isPowerCut);
       // a damaged journal is left as it is, so nothing is lost if the operator can repair it
       damage.ifPresent(place -> shared.flipBit(place.file(), place.offset(), 0));
+      if (isPowerCut && leftovers.nextBoolean()) {
+        leaveUnfinishedFile();
+      }
     }
     live(1 + random.nextInt(200), groups, false);
     eraseAndClose();
+  }
+
+  /** Adds what a start leaves if it is killed while it parks a backlog. */
+  private void leaveUnfinishedFile() throws IOException {
+    if (!new JournalFolder(shared).scan().isEmpty()) {
+      Leftovers.put(shared, UNFINISHED, leftovers);
+      story.add(UNFINISHED + " is left with " + shared.durableLength(UNFINISHED) + " bytes");
+    }
   }
 
   private void live(int steps, List<Group> deployed, boolean hasFaults) throws IOException {
