@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.sim.fault.Fault;
 import io.rafty.vertx.sim.fault.Selection;
 import io.rafty.vertx.sim.story.StoryEvent.Kind;
@@ -31,6 +32,7 @@ final class Chaos {
   private final World world;
   private final Mix mix;
   private final Selection selection;
+  private final RequestHistory requests;
   private final Operators operators;
   private final Series faults;
   private final Series rareFaults;
@@ -84,6 +86,7 @@ final class Chaos {
     this.mix = mix;
     this.selection = selection;
     Faults breaks = new Faults(this, cluster);
+    requests = new RequestHistory(cluster);
     operators = new Operators(this, cluster, mix);
     Mishaps mishaps = new Mishaps(this, cluster, operators, mix);
     faults = new Series("chaos", 1, mix.gapMillis())
@@ -126,6 +129,16 @@ final class Chaos {
     Fault fault = new Fault(number, world.micros(), world.split("extra fault " + number));
     played.add(fault);
     operators.changeMembership(fault);
+  }
+
+  /** Asks a server for this change, and remembers it for {@link #checkMembers}. */
+  void requestChange(SimServer asked, MembershipChange change) {
+    operators.change(asked, change);
+  }
+
+  /** All requests of operators. */
+  RequestHistory requests() {
+    return requests;
   }
 
   /** Runs a task after a delay, unless all faults have ended by then. */

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.sim.Ledger.Consistency;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * Sends requests to a {@link Ledger}, and finally compares every response with the list that all replicas have agreed
@@ -43,6 +45,7 @@ final class LedgerHistory {
   /** The longest list that any response had shown, by the time of each such response. */
   private final NavigableMap<Long, Integer> longestSeenAt = new TreeMap<>(Map.of(-1L, 0));
   private final CallerOrder order = new CallerOrder();
+  private final List<Mark> states = new ArrayList<>(List.of(Mark.EMPTY));
   private int longestSeen;
 
   LedgerHistory(SimCluster cluster, String name, Ledger ledger) {
@@ -76,6 +79,16 @@ final class LedgerHistory {
     });
   }
 
+  /** Returns the check that a restored node has all that callers have seen until now. Run it after {@link #check}. */
+  BiConsumer<RestoredServer, RaftNode> expectInBackup() {
+    int minLength = longestSeen;
+    return (server, node) -> {
+      Future<Mark> found = server.finish(ledger.read(node, Consistency.LINEARIZABLE));
+      demand(BackupRequests.COMPLETE_BACKUPS, states.indexOf(found.result()) >= minLength,
+        "a backup has " + found + ", which is no committed state with a length of at least " + minLength);
+    };
+  }
+
   /** True if no caller waits any more, except on processes that have ended. */
   boolean isIdle() {
     return calls.stream()
@@ -89,7 +102,6 @@ final class LedgerHistory {
       demand("equal replicas", numbers.equals(cluster.await(ledger.numbers(replica.node()))),
         replica.id() + " differs from " + replicas.get(0).id());
     }
-    List<Mark> states = new ArrayList<>(List.of(Mark.EMPTY));
     Map<Integer, Mark> results = new HashMap<>();
     for (int number : numbers) {
       states.add(states.get(states.size() - 1).after(number));
@@ -99,14 +111,14 @@ final class LedgerHistory {
     }
     calls.stream().filter(call -> call.response.isComplete()).forEach(call -> {
       if (call.number == READ) {
-        checkRead(call, states);
+        checkRead(call);
       } else {
         checkCommand(call, Optional.ofNullable(results.get(call.number)));
       }
     });
   }
 
-  private void checkRead(Call call, List<Mark> states) {
+  private void checkRead(Call call) {
     AsyncResult<Mark> response = call.response;
     if (response.failed()) {
       demand("reads have no unknown outcome", response.cause() instanceof RejectedException,

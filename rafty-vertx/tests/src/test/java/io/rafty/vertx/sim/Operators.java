@@ -23,6 +23,8 @@ final class Operators {
   private final Chaos chaos;
   private final SimCluster cluster;
   private final Mix mix;
+  private final HandoverRequests handovers;
+  private final MemberRequests changes;
   /** The changes that were made, or whose outcome is unknown. */
   private final List<MembershipChange> possible = new ArrayList<>();
   /** The requests to remove members without replacement that are not answered yet. */
@@ -33,6 +35,8 @@ final class Operators {
     this.chaos = chaos;
     this.cluster = cluster;
     this.mix = mix;
+    this.handovers = new HandoverRequests(chaos.requests());
+    this.changes = new MemberRequests(cluster, chaos.requests());
   }
 
   private Optional<SimServer> randomServer(Fault fault) {
@@ -113,12 +117,12 @@ final class Operators {
     });
   }
 
-  private Future<Configuration> change(SimServer asked, MembershipChange change) {
+  Future<Configuration> change(SimServer asked, MembershipChange change) {
     possible.add(change);
     if (change.add().isEmpty()) {
       removals.add(change);
     }
-    return asked.node().changeMembers(change).andThen(end -> removals.remove(change)).onFailure(failure -> {
+    return changes.ask(asked, change).andThen(end -> removals.remove(change)).onFailure(failure -> {
       count(failure, RejectedException.Reason.CHANGE_IN_PROGRESS, "changes put off");
       if (failure instanceof RejectedException) {
         possible.remove(change);
@@ -147,7 +151,7 @@ final class Operators {
         cluster.network().cut(leaderNow, target.id());
         chaos.endLater(fault, "open", 3_000, () -> cluster.network().join(leaderNow, target.id()));
       }
-      (best ? asked.node().transferLeadership() : asked.node().transferLeadership(target.name()))
+      handovers.ask(asked, best ? Optional.empty() : Optional.of(target.name()))
         .onSuccess(leader -> {
           if (!leader.equals(before)) {
             cluster.coverage().count("leadership handed over");

@@ -122,7 +122,20 @@ final class Pressure {
 
   private StateMachines addLedgers(SimServer server, StateMachines usual) {
     machines.put(server.id(), new LedgerMachine(server.env(), generator("ledger", server), asyncShare));
-    StateMachines all = usual.with(LedgerMachine.NAME, machines.get(server.id()));
+    return withLedgers(usual, machines.get(server.id()));
+  }
+
+  /** Adds ledgers without delays, for a server outside the cluster. */
+  StateMachines withPromptLedgers(StateMachines usual, SimEnv env) {
+    return withLedgers(usual, new LedgerMachine(env, env.random(), 0));
+  }
+
+  List<LedgerHistory> histories() {
+    return histories;
+  }
+
+  private StateMachines withLedgers(StateMachines usual, LedgerMachine ledger) {
+    StateMachines all = usual.with(LedgerMachine.NAME, ledger);
     return hasService ? all.with(LedgerService.NAME, LedgerService.newMachine()) : all;
   }
 

@@ -247,6 +247,10 @@ public final class SimCluster {
     return pressure;
   }
 
+  boolean hasDatabases() {
+    return databases;
+  }
+
   boolean hasJournals() {
     return journals;
   }

@@ -17,6 +17,7 @@ import io.rafty.vertx.sim.invariant.Observer;
 import io.rafty.vertx.sim.invariant.TermsBegin;
 import io.rafty.vertx.sim.linearizability.Linearizability;
 import io.rafty.vertx.sim.transport.Host;
+import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 import java.util.EnumMap;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class SimRun {
   /** The duration of the faults, in milliseconds of virtual time. */
   public static final long FAULTS_MILLIS = 60_000;
 
-  private static final long PRESSURE_MILLIS = 20_000;
+  private static final long SHORT_MILLIS = 20_000;
 
   /** The lowest rate of a clock. */
   static final double SLOWEST_CLOCK = 0.95;
@@ -58,11 +59,15 @@ public final class SimRun {
   private static final String ABSENT = "3";
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};
 
+  /** What a run has in addition to clients and faults. */
+  private enum Dimension { PRESSURE, REQUESTS }
+
   private final SimCluster cluster;
   private final Mix mix;
   private final Rarities rarities;
   private final OptionEnds ends;
   private final Optional<Pressure> pressure;
+  private final Optional<OperatorRequests> requests;
   private final Clients clients;
   private final Chaos chaos;
   private final Set<Feature> features;
@@ -77,15 +82,25 @@ public final class SimRun {
 
   /** A run of a selection of the faults that a seed draws. */
   public SimRun(long seed, Plant plant, Selection selection) {
-    this(seed, plant, selection, false);
+    this(seed, plant, selection, Set.of());
   }
 
   /** A shorter run with denser faults, under {@link Pressure}. */
   static SimRun underPressure(long seed) {
-    return new SimRun(seed, Plant.NONE, Selection.ALL, true);
+    return new SimRun(seed, Plant.NONE, Selection.ALL, Set.of(Dimension.PRESSURE));
   }
 
-  private SimRun(long seed, Plant plant, Selection selection, boolean isUnderPressure) {
+  /** A shorter run with {@link OperatorRequests}. */
+  public static SimRun withRequests(long seed, Plant plant) {
+    return new SimRun(seed, plant, Selection.ALL, Set.of(Dimension.REQUESTS));
+  }
+
+  static SimRun withRequestsUnderPressure(long seed) {
+    return new SimRun(seed, Plant.NONE, Selection.ALL, Set.of(Dimension.values()));
+  }
+
+  private SimRun(long seed, Plant plant, Selection selection, Set<Dimension> dimensions) {
+    boolean isUnderPressure = dimensions.contains(Dimension.PRESSURE);
     cluster = SimCluster.of(seed).plant(plant).machines(KeyValueStateMachine::create)
       .overHttpInOneOf(OVER_HTTP, BEHIND_A_PROXY);
     RandomGenerator random = cluster.world().split();
@@ -95,7 +110,7 @@ public final class SimRun {
     rarities = Rarities.draw(cluster.world().split("rarities"), mix.leases()).less(selection);
     features = features(seed, plant);
     RandomGenerator ofEnds = cluster.world().split("ends");
-    ends = ofEnds.nextInt(AT_THE_ENDS) == 0 && !isUnderPressure ? OptionEnds.draw(ofEnds, KEPT) : OptionEnds.NONE;
+    ends = ofEnds.nextInt(AT_THE_ENDS) == 0 && dimensions.isEmpty() ? OptionEnds.draw(ofEnds, KEPT) : OptionEnds.NONE;
     cluster.limits(options -> withLimits(withErasure(ends.applyTo(options.setMaxEntriesPerAppend(mix.entriesPerBatch())
       .setMaxAppendsInFlight(mix.window())
       .setTailBytes(mix.tailBytes()).setSegmentBytes(mix.segmentBytes())
@@ -127,6 +142,8 @@ public final class SimRun {
     });
     cluster.watch(new TermsBegin()).watch(noAlarm).watch(new DeposedLeaders(cluster));
     chaos = new Chaos(cluster, mix, rarities, selection);
+    requests = Optional.of(chaos).filter(any -> dimensions.contains(Dimension.REQUESTS))
+      .map(faults -> new OperatorRequests(cluster, faults));
   }
 
   /** A planted bug has a node of its own making, and a recorded seed whose run must not change. */
@@ -262,11 +279,13 @@ public final class SimRun {
     }
     chaos.begin();
     pressure.ifPresent(dimension -> dimension.begin(chaos));
-    cluster.run(pressure.isPresent() ? PRESSURE_MILLIS : FAULTS_MILLIS);
+    requests.ifPresent(OperatorRequests::begin);
+    cluster.run(pressure.isPresent() || requests.isPresent() ? SHORT_MILLIS : FAULTS_MILLIS);
     pressure.ifPresentOrElse(dimension -> dimension.endWithLongOutage(this::endFaults), this::endFaults);
     cluster.runUntil("all requests of clients have completed", 20_000, clients::idle);
     pressure.ifPresent(Pressure::awaitResponses);
     pressure.ifPresent(Pressure::awaitSlowStateMachines);
+    requests.ifPresent(OperatorRequests::awaitOutcomes);
     cluster.runUntil("there is a leader, and all members are up to date", 60_000, this::membersUpToDate);
     cluster.runUntil("the neighbouring cluster has a leader", 60_000, chaos::neighbourIsHealthy);
     if (SpreadVotes.objection(cluster).isPresent()) {
@@ -275,12 +294,16 @@ public final class SimRun {
       SpreadVotes.check(cluster);
     }
     compareReplicas();
+    List<LogEntry> log = List.copyOf(cluster.leader().orElseThrow().durableEntries());
     chaos.checkMembers(cluster.leader().orElseThrow().state().configuration());
     Linearizability.check(clients.history()).ifPresent(why -> {
       throw new Violation("linearizability", why);
     });
     pressure.ifPresent(ledgers -> ledgers.check(replicas()));
     noAlarm.check();
+    // slow state machines stay slow after the faults, which the status rightly reports
+    requests.filter(any -> pressure.isEmpty() && rarities.late() == 0).ifPresent(OperatorRequests::checkCalmStatus);
+    chaos.requests().check(log);
   }
 
   private void endFaults() {
