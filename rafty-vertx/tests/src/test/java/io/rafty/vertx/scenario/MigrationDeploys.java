@@ -47,6 +47,8 @@ final class MigrationDeploys {
   private final NoAlarm noAlarm = new NoAlarm();
   /** While true, each migration fails in the middle of its map. */
   boolean isStuck;
+  /** How often a migration has been called for an element. */
+  int migrationCalls;
   private long nextKey;
 
   MigrationDeploys(long seed) {
@@ -79,6 +81,7 @@ final class MigrationDeploys {
     for (Conversion each : conversions) {
       service = service.migration(each.version, each.isNamed ? each.letter : "",
         shop -> (each.ofPrices ? shop.prices : shop.names).entrySet(), (shop, entry, step) -> {
+          migrationCalls++;
           if (isStuck && entry.getKey() > 0) {
             throw new IllegalStateException("planned");
           }
