@@ -33,6 +33,9 @@ final class GroupMutations {
       edit("What only the journal has is forgotten at a start", "Groups", "log/JournaledLog",
         ".compose(this::replay)", "", "durability")
         .by((seed, plant) -> new SimRun(SimRun.withJournal(seed), plant).run()),
+      edit("A parked backlog keeps the tail of an unfinished file", "Groups", "log/journal/JournalFolder",
+        "disk.list().contains(UNFINISHED)", "false", "durability")
+        .by(new UnitTestTrial("log/JournalCrashTest", "playVariedHistory", "durability")),
       last("The last server goes before the removal of the others is committed",
         "replica.membership().index() <= replica.commitIndex()", "true"),
       last("The last voter goes, and leaves learners behind", "member.role().witnesses()", "!member.role().votes()"),
