@@ -74,10 +74,16 @@ final class NodeVerticle extends VerticleBase {
    * @param options with the id, and with the port to listen on
    */
   NodeVerticle(RaftOptions options, Store store, Optional<InProcessPeers> network) {
-    this.options = new RaftOptions(options).setSecurity(new SecurityOptions().setInsecure(true));
+    this.options = new RaftOptions(options).setSecurity(withoutCredentials());
     this.store = store;
     this.network = network;
     this.address = network.isPresent() ? options.getNodeId() : HOST + ":" + options.getPort();
+  }
+
+  /** The library of a baseline may lack the option {@code insecure}, and then needs no credentials anyway. */
+  private static SecurityOptions withoutCredentials() {
+    SecurityOptions security = new SecurityOptions();
+    return security.toJson().containsKey("insecure") ? security.setInsecure(true) : security;
   }
 
   @Override
