@@ -24,6 +24,11 @@
     </dependency>
     <dependency>
       <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-shared</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx-cluster</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -36,6 +41,11 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
       <version>${hdrhistogram.version}</version>
+    </dependency>
+    <dependency>
+      <!-- for the web application without Raft, which is the yardstick of serve -->
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
 
     <!-- the peers that the library is measured beside -->

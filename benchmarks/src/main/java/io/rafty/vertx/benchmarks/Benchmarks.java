@@ -22,9 +22,9 @@ public final class Benchmarks {
                    contenders=rafty-vertx,jgroups-raft,Aeron,SOFAJRaft,etcd,PostgreSQL
                    out=benchmarks/target/results
       publish      writes the results in that folder into the manual, README and benchmarks/results.md: out=...
-      ratios       services and the raw node beside another commit, in JVMs that take turns (15 minutes)
-                   baseline=FOLDER rounds=5 warm-up=30 seconds=2 rows=transfers-1024,transfers-64,transfers-1,
-                     half-reads,heap,shop-1024,shop-64,shop-1,distant,raw-1024,raw-1
+      ratios       each feature beside its yardstick, and beside another commit, in JVMs that take turns
+                   rows=raw-1024,... (all by default; benchmarks/README.md lists them) baseline=FOLDER
+                   runs=1 (each has new JVMs; 3 give a verdict) rounds=3 seconds=2 warm-up=60 (at most, for each row)
       cluster      the cluster manager beside vertx-hazelcast (10 minutes); cuts need unshare, nsenter and ip
                    parts=faults,costs nodes=10 faults=restart,kill,freeze,cut rounds=3 registrations=100000 patience=60
                    contenders=rafty-vertx,vertx-hazelcast out=benchmarks/target/cluster-results

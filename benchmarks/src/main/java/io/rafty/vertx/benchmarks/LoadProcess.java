@@ -9,6 +9,7 @@ import io.rafty.vertx.benchmarks.contenders.Setup;
 import io.rafty.vertx.benchmarks.contenders.ShopService;
 import io.rafty.vertx.benchmarks.contenders.Subject;
 import io.rafty.vertx.benchmarks.contenders.VerticleCluster;
+import io.rafty.vertx.benchmarks.load.Load;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.load.Sample;
@@ -34,8 +35,8 @@ import java.util.regex.Pattern;
 /**
  * A new JVM that measures some steps, so that the first of them finds nothing compiled.
  *
- * @param subject a library or a service, whose servers run in that JVM; so many {@link Names#groups}; or rafty-vertx
- *                as a client
+ * @param subject a library or a service, whose servers run in that JVM; so many {@link Names#groups}; the rows of
+ *                {@link RatiosRun}; or rafty-vertx as a client
  * @param servers for a client, the ids of the servers' processes
  */
 record LoadProcess(Subject subject, Setup setup, List<Long> servers) {
@@ -73,13 +74,12 @@ record LoadProcess(Subject subject, Setup setup, List<Long> servers) {
   private void run(BlockingQueue<JsonObject> orders) throws Exception {
     SlowSyncs.checkIfExpected(new Scratch(setup.folder()));
     long begin = System.nanoTime();
-    Workload workload = start();
+    Load load = start();
     double startMillis = (System.nanoTime() - begin) / 1e6;
     double capacity = 0;
     for (JsonObject order = orders.take(); !order.isEmpty(); order = orders.take()) {
       Step step = Step.of(order.getJsonObject("step")).forCapacity(capacity);
-      Sample sample = step.measure(workload.request(step.work()), servers);
-      workload.check();
+      Sample sample = load.measure(step);
       if (step.work().rate() == 0) {
         capacity = sample.get(Metric.PER_SECOND);
       }
@@ -91,16 +91,20 @@ record LoadProcess(Subject subject, Setup setup, List<Long> servers) {
     }
   }
 
-  private Workload start() throws Exception {
+  private Load start() throws Exception {
     Baseline.checkLoaded(subject.name());
     String name = subject.name().replace(Baseline.SUFFIX, "");
+    return name.equals(RatiosRun.SUBJECT) ? RatiosRun.rowsIn(setup.folder()) : Load.of(workload(name), servers);
+  }
+
+  private Workload workload(String name) throws Exception {
     Matcher groups = GROUPS.matcher(name);
     if (!servers.isEmpty()) {
       return always(Example.client(setup));
     } else if (groups.matches()) {
       return always(Groups.start(setup, Integer.parseInt(groups.group(1))));
     } else if (name.equals(ShopService.SUBJECT)) {
-      return ShopService.start(setup);
+      return new ShopService(setup);
     } else if (name.equals(BankService.SUBJECT)) {
       return new BankService(setup);
     } else if (name.equals(DocumentService.SUBJECT)) {

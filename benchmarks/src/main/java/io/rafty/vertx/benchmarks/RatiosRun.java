@@ -3,88 +3,151 @@ package io.rafty.vertx.benchmarks;
 import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.Subject;
+import io.rafty.vertx.benchmarks.features.Clusters;
+import io.rafty.vertx.benchmarks.load.Load;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Sample;
 import io.rafty.vertx.benchmarks.load.Step;
-import io.rafty.vertx.benchmarks.load.Work;
 import io.rafty.vertx.benchmarks.machine.Machine;
 import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.machine.Usage;
 import io.rafty.vertx.benchmarks.report.Names;
-import io.rafty.vertx.benchmarks.report.Report;
+import io.rafty.vertx.benchmarks.report.RatioTable;
 import io.rafty.vertx.benchmarks.report.Results;
 import java.io.IOException;
-import java.util.LinkedHashMap;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
- * Compares the services and the raw node with the baseline. Unlike in {@link Compare}, both JVMs warm up only once, and
- * then take turns every few seconds. That is quicker, and a drift in the machine's speed hits both alike.
+ * Compares the features with their yardsticks, and with the baseline if there is one. Unlike in {@link Compare}, the
+ * JVMs of a run warm up only once, and then rows and JVMs take turns every few seconds. That is quicker, and a drift in
+ * the machine's speed hits all alike.
  */
 final class RatiosRun {
 
-  private record Side(String name, LoadSession session) {
+  /** The subject of a JVM that measures rows. */
+  static final String SUBJECT = "ratios";
+
+  /** In percent of a core. A compiler that has work gets at least a quarter of a core, even beside a full load. */
+  private static final double NEARLY_IDLE = 10;
+
+  private record Side(String name, LoadSession session) implements AutoCloseable {
+
+    @Override
+    public void close() {
+      session.close();
+    }
   }
 
-  private final Results results = new Results();
+  /** About one second of a warm-up. */
+  interface Slice {
+
+    Sample measure() throws InterruptedException;
+  }
+
   private final List<RatioRow> rows;
+  private final int runs;
   private final int rounds;
   private final int warmUp;
   private final int seconds;
-  private final Baseline baseline;
-  private boolean failed;
+  private final Optional<Baseline> baseline;
 
   RatiosRun(Choices choices) throws IOException {
     rows = RatioRow.chosen(choices);
-    rounds = choices.number("rounds", 5, 1);
-    warmUp = choices.number("warm-up", 30, 1);
+    runs = choices.number("runs", 1, 1);
+    rounds = choices.number("rounds", 3, 1);
+    warmUp = choices.number("warm-up", 60, 0);
     seconds = choices.number("seconds", 2, 1);
-    baseline = SubjectParser.baseline(choices).orElseThrow(() ->
-      new UsageException("there is nothing to compare with; name a built checkout of another commit with baseline="));
+    baseline = SubjectParser.baseline(choices);
     choices.check();
   }
 
-  /** Prints each measurement, and then the table. Returns false if a measurement has failed. */
-  boolean run(List<String> arguments) throws IOException, InterruptedException {
-    results.note(Machine.look(arguments).text());
-    results.note(baseline.note());
-    for (RatioRow.Servers servers : rows.stream().map(RatioRow::servers).distinct().toList()) {
-      try (Scratch ourFolder = Scratch.create();
-        Scratch oldFolder = Scratch.create();
-        LoadSession ours = warmed(Subject.of(servers.subject()), servers, ourFolder);
-        LoadSession old = warmed(baseline.subject(servers.subject() + Baseline.SUFFIX), servers, oldFolder)) {
-        measure(rows.stream().filter(row -> row.servers().equals(servers)).toList(),
-          List.of(new Side(Contender.OURS, ours), new Side(Baseline.NAME, old)));
-      }
-    }
-    Map<String, Metric> metrics = new LinkedHashMap<>();
-    rows.forEach(row -> metrics.put(row.name(), row.metric()));
-    System.out.print("\n" + new Report(results).againstBaseline(metrics));
-    return !failed;
+  /** Called in the JVM of {@link #SUBJECT}: measures the row that a step names. */
+  static Load rowsIn(Path folder) {
+    Clusters clusters = new Clusters(folder);
+    return step -> {
+      Load load = RatioRow.named(step.name()).source().in(clusters);
+      double compiled = Usage.compilerSeconds();
+      long begin = System.nanoTime();
+      Sample sample = load.measure(step);
+      double elapsed = (System.nanoTime() - begin) / 1e9;
+      return sample.with(Metric.COMPILING, 100 * (Usage.compilerSeconds() - compiled) / elapsed);
+    };
   }
 
-  private LoadSession warmed(Subject subject, RatioRow.Servers servers, Scratch folder)
+  /** Prints each measurement, and after each run the table of all runs so far. Returns false after any failure. */
+  boolean run(List<String> arguments) throws IOException, InterruptedException {
+    System.out.println(Machine.look(arguments).text());
+    baseline.map(Baseline::note).ifPresent(System.out::println);
+    List<Results> finished = new ArrayList<>();
+    for (int run = 0; run < runs; run++) {
+      Results results = new Results();
+      for (List<RatioRow> ofJvm : RatioRow.BY_JVM) {
+        if (ofJvm.stream().anyMatch(rows::contains)) {
+          measureInNewJvms(ofJvm, run, results);
+        }
+      }
+      finished.add(results);
+      System.out.print("\n" + new RatioTable(finished).markdown(rows.stream().map(RatioRow::line).toList()));
+    }
+    return finished.stream().allMatch(Results::isComplete);
+  }
+
+  private void measureInNewJvms(List<RatioRow> ofJvm, int run, Results results)
     throws IOException, InterruptedException {
-    LoadSession session = new LoadSession(subject.tunedForShortRounds(),
-      LibraryParts.onDisk(folder.path()).withRoundTrip(servers.roundTripMillis()), List.of());
-    Step step = new Step("warm-up", Work.writes(1_024), 0, warmUp, 0);
-    results.add(subject.name(), step.name(), session.measure(step, false));
-    return session;
+    try (Scratch scratch = Scratch.create(); Side ours = start(Contender.OURS, Subject.of(SUBJECT), scratch)) {
+      if (baseline.isEmpty()) {
+        measure(ofJvm, List.of(ours), results);
+        return;
+      }
+      try (Side old = start(Baseline.NAME, baseline.get().subject(SUBJECT + Baseline.SUFFIX), scratch)) {
+        measure(ofJvm, Compare.inTurn(List.of(ours, old), run), results);
+      }
+    }
+  }
+
+  private static Side start(String name, Subject subject, Scratch scratch) throws IOException {
+    return new Side(name, new LoadSession(subject, LibraryParts.onDisk(scratch.path().resolve(name)), List.of()));
+  }
+
+  private void measure(List<RatioRow> ofJvm, List<Side> sides, Results results) throws InterruptedException {
+    List<RatioRow> chosen = ofJvm.stream().filter(rows::contains).toList();
+    // Each row warms up twice, because the later rows make the JVM discard code that it has compiled for earlier rows.
+    List<RatioRow> warming = Stream.concat(Stream.concat(Stream.of(ofJvm.getFirst()), chosen.stream()).distinct(),
+      chosen.stream()).toList();
+    for (Side side : sides) {
+      for (RatioRow row : warming) {
+        warm(warmUp, () -> {
+          Sample sample = side.session().measure(new Step(row.name(), row.work(), 0, 1, 0), false);
+          results.add(side.name(), row.name() + Names.WARMING, sample);
+          return sample;
+        });
+      }
+    }
+    for (int round = 0; round < rounds; round++) {
+      for (RatioRow row : chosen) {
+        Step step = new Step(row.name(), row.work(), 0, seconds, 0);
+        for (Side side : Compare.inTurn(sides, round)) {
+          results.add(side.name(), row.name(), side.session().measure(step, row.metric() == Metric.HEAP));
+        }
+      }
+    }
   }
 
   /**
-   * Measures the rows of one cluster. Round 0 is only a warm-up, because a JVM compiles again when it sees a load for
-   * the first time.
+   * Repeats a slice until the JIT compilers are nearly idle during it, or until it fails. Where the system does not
+   * show the time of the compilers, only the limit ends the warm-up.
    */
-  private void measure(List<RatioRow> ofCluster, List<Side> sides) throws InterruptedException {
-    for (int round = 0; round <= rounds; round++) {
-      for (RatioRow row : ofCluster) {
-        Step step = new Step(row.name() + (round == 0 ? Names.WARMING : ""), row.work(), 1, seconds, 0);
-        for (Side side : Compare.inTurn(sides, round)) {
-          Sample sample = side.session().measure(step, row.metric() == Metric.HEAP);
-          failed |= sample.equals(Sample.FAILED);
-          results.add(side.name(), step.name(), sample);
-        }
+  static void warm(int limitSeconds, Slice slice) throws InterruptedException {
+    long begin = System.nanoTime();
+    while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(limitSeconds)) {
+      Sample sample = slice.measure();
+      if (sample.equals(Sample.FAILED) || sample.get(Metric.COMPILING) < NEARLY_IDLE) {
+        return;
       }
     }
   }

@@ -53,15 +53,14 @@ class ChoicesTest {
   }
 
   @Test
-  void ratiosNeedABaselineAndKnownRows() {
-    refused(() -> new RatiosRun(new Choices(List.of())), "baseline=");
+  void ratiosNeedKnownRows() {
     refused(() -> new RatiosRun(new Choices(List.of("rows=shop"))), "'shop'", "shop-1024");
   }
 
   @Test
   void onlyTheChosenRowsAreMeasured() {
-    assertEquals(List.of("heap", "distant"),
-      RatioRow.chosen(new Choices(List.of("rows=distant,heap"))).stream().map(RatioRow::name).toList());
+    assertEquals(List.of("distant", "heap"),
+      RatioRow.chosen(new Choices(List.of("rows=heap,distant"))).stream().map(RatioRow::name).toList());
   }
 
   @Test

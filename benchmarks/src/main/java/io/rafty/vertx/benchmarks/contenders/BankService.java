@@ -58,7 +58,7 @@ public final class BankService implements Workload {
   public BankService(Setup setup) throws InterruptedException {
     cluster = VerticleCluster.start(setup, service::newMachine);
     for (int first = 0; first < ACCOUNTS; first += ACCOUNTS_PER_COMMAND) {
-      RaftyContender.await(service.on(cluster.leader()).request(new Open(first, ACCOUNTS_PER_COMMAND)));
+      RaftyContender.await(service.on(cluster.leader().node()).request(new Open(first, ACCOUNTS_PER_COMMAND)));
     }
   }
 
@@ -88,10 +88,12 @@ public final class BankService implements Workload {
 
   @Override
   public Request request(Work work) throws InterruptedException {
-    ServiceNode<Void> bank = service.on(cluster.leader());
     boolean mixed = work.kind() == Work.Kind.HALF_READS;
-    return cluster.request(() -> mixed && random.nextBoolean() ? bank.read(new Balance(random.nextInt(ACCOUNTS)))
-      : bank.request(new Transfer(random.nextInt(ACCOUNTS), random.nextInt(ACCOUNTS), 1)));
+    return cluster.request(work, server -> {
+      ServiceNode<Void> bank = service.on(server.node());
+      return () -> mixed && random.nextBoolean() ? bank.read(new Balance(random.nextInt(ACCOUNTS)))
+        : bank.request(new Transfer(random.nextInt(ACCOUNTS), random.nextInt(ACCOUNTS), 1));
+    });
   }
 
   /** Each server adds up its own copy of the accounts. */

@@ -79,13 +79,14 @@ public final class Cluster implements AutoCloseable {
       .orElseThrow(() -> new IllegalStateException("a server alone has no follower")) : leader;
   }
 
-  /** The requests of a load, at the server to which it sends them. */
+  /** The requests of a load, at the servers to which it sends them. */
   public Request request(Work work) throws InterruptedException {
     if (!leader.leads()) {
       leader = findLeader();
     }
-    Contender.Server at = server(work.atFollower());
-    return work.isRead() ? at.reads() : at.writes(new byte[work.payload()]);
+    List<Contender.Server> chosen = work.atAllServers() ? servers : List.of(server(work.atFollower()));
+    return Request.inTurn(chosen.stream().map(at -> work.isRead() ? at.reads() : at.writes(new byte[work.payload()]))
+      .toList());
   }
 
   @Override

@@ -26,9 +26,9 @@ public interface Contender extends AutoCloseable {
   static boolean does(String name, Work.Kind kind) {
     return switch (kind) {
       case WRITE -> true;
-      case READ, READ_AT_FOLLOWER -> !name.equals(AERON);
+      case READ, READ_AT_FOLLOWER, READ_AT_ALL -> !name.equals(AERON);
       case HALF_READS -> false;
-      case WRITE_AT_FOLLOWER -> List.of("rafty-vertx", Baseline.NAME, "jgroups-raft").contains(name);
+      case WRITE_AT_FOLLOWER, WRITE_AT_ALL -> List.of("rafty-vertx", Baseline.NAME, "jgroups-raft").contains(name);
     };
   }
 

@@ -1,6 +1,5 @@
 package io.rafty.vertx.benchmarks.contenders;
 
-import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.benchmarks.load.Workload;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
@@ -52,11 +51,10 @@ public final class DocumentService {
       List<Buffer> commands = IntStream.range(0, 2 * keys)
         .mapToObj(revision -> service.commands().encode(new Put(revision % keys, new Document(revision, text))))
         .toList();
-      RaftNode leader = cluster.leader();
       int[] next = {0};
-      return cluster.request(() -> {
+      return cluster.request(work, server -> () -> {
         next[0] = (next[0] + 1) % commands.size();
-        return leader.request(commands.get(next[0]));
+        return server.node().request(commands.get(next[0]));
       });
     };
   }

@@ -47,14 +47,6 @@ public record Subject(String name, List<String> jvm, List<String> launcher) {
     return with(List.of(COLD_OPTION));
   }
 
-  /**
-   * Returns this subject with JVM options that let the JIT compiler finish sooner, and turn off background garbage
-   * collection.
-   */
-  public Subject tunedForShortRounds() {
-    return with(List.of(COLD_OPTION, "-XX:+UseParallelGC"));
-  }
-
   /** The same subject on a simulated slow disk. */
   public Subject on(SlowSyncs disk) {
     return new Subject(name, with(List.of(SlowSyncs.JVM_OPTION)).jvm, disk.launcher());

@@ -18,6 +18,7 @@ public enum Metric {
   ALLOCATED("bytes allocated each"),
   /** Processor time since the process began. */
   COMPILERS("s of the JIT compilers since the start"),
+  COMPILING("% JIT compilers"),
   START("ms to start the servers"),
   SENT("sent"),
   FAILURES("failures"),
@@ -38,5 +39,10 @@ public enum Metric {
 
   public String unit() {
     return unit;
+  }
+
+  /** How many times better our figure is than theirs. Only for throughput is a higher figure the better one. */
+  public double advantage(double our, double their) {
+    return this == PER_SECOND ? our / their : their / our;
   }
 }

@@ -15,8 +15,11 @@ public record Work(Kind kind, int payload, int outstanding, int rate, int timesC
   /** Bytes of a command, unless a figure says otherwise. */
   public static final int PAYLOAD = 100;
 
-  /** A kind of request, and the server that gets it. {@code HALF_READS} mixes commands and reads at the leader. */
-  public enum Kind { WRITE, WRITE_AT_FOLLOWER, READ, READ_AT_FOLLOWER, HALF_READS }
+  /**
+   * A kind of request, and the server that gets it. {@code AT_ALL} sends each request to the next server, as a load
+   * balancer does. {@code HALF_READS} mixes commands and reads at the leader.
+   */
+  public enum Kind { WRITE, WRITE_AT_FOLLOWER, WRITE_AT_ALL, READ, READ_AT_FOLLOWER, READ_AT_ALL, HALF_READS }
 
   public Work(Kind kind, int payload, int outstanding, int rate) {
     this(kind, payload, outstanding, rate, 0);
@@ -50,7 +53,11 @@ public record Work(Kind kind, int payload, int outstanding, int rate, int timesC
     return kind == Kind.WRITE_AT_FOLLOWER || kind == Kind.READ_AT_FOLLOWER;
   }
 
+  public boolean atAllServers() {
+    return kind == Kind.WRITE_AT_ALL || kind == Kind.READ_AT_ALL;
+  }
+
   public boolean isRead() {
-    return kind == Kind.READ || kind == Kind.READ_AT_FOLLOWER;
+    return kind == Kind.READ || kind == Kind.READ_AT_FOLLOWER || kind == Kind.READ_AT_ALL;
   }
 }

@@ -1,6 +1,5 @@
 package io.rafty.vertx.benchmarks.report;
 
-import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.DocumentService;
 import io.rafty.vertx.benchmarks.load.Metric;
@@ -27,13 +26,6 @@ public record Report(Results results) {
     return Stream.of(libraries, rows.servers(), rows.transfers(), rows.baseline(), rows.withoutPeers())
       .flatMap(Report::attempted).map(row -> String.join(" | ", comparison(row)))
       .collect(Collectors.joining("\n", "\n", "\n"));
-  }
-
-  /** A table of our results beside those of the baseline, with a row for each name and its metric. */
-  public String againstBaseline(Map<String, Metric> metrics) {
-    return comparisons("Against the baseline: a ratio above 1 is better, also for latency and heap",
-      metrics.entrySet().stream()
-        .map(row -> new Row(results, row.getKey(), row.getValue(), Contender.OURS, List.of(Baseline.NAME))).toList());
   }
 
   /** Writes the raw tables, with the baseline, beside the kept results. */

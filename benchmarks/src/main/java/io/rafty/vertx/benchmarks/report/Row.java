@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -29,13 +28,9 @@ record Row(Results results, String name, Metric metric, String ours, List<String
     return figure.text() + (failures == 0 ? "" : ", " + failures + " requests failed");
   }
 
-  private double advantage(double our, double their) {
-    return metric == Metric.PER_SECOND ? our / their : their / our;
-  }
-
   private Optional<String> best() {
     return rivals.stream().filter(rival -> of(rival).measured())
-      .max(Comparator.comparingDouble(rival -> advantage(of(rival).median(), 1)));
+      .max(Comparator.comparingDouble(rival -> metric.advantage(of(rival).median(), 1)));
   }
 
   String rival() {
@@ -54,7 +49,7 @@ record Row(Results results, String name, Metric metric, String ours, List<String
   }
 
   private double ratioOfMedians() {
-    return best().map(rival -> advantage(of(ours).median(), of(rival).median())).orElse(Double.NaN);
+    return best().map(rival -> metric.advantage(of(ours).median(), of(rival).median())).orElse(Double.NaN);
   }
 
   /** How many times better our median is, and the range of the same ratio within each round. */
@@ -62,10 +57,7 @@ record Row(Results results, String name, Metric metric, String ours, List<String
     if (Double.isNaN(ratioOfMedians())) {
       return "";
     }
-    List<Double> our = of(ours).values();
-    List<Double> their = of(best().orElseThrow()).values();
-    Spread rounds = new Spread(IntStream.range(0, our.size() == their.size() ? our.size() : 0)
-      .mapToObj(round -> advantage(our.get(round), their.get(round))).toList());
+    Spread rounds = of(ours).paired(of(best().orElseThrow()), metric::advantage);
     return Spread.number(ratioOfMedians()) + " x" + rounds.range();
   }
 

@@ -3,6 +3,8 @@ package io.rafty.vertx.benchmarks.report;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.DoubleBinaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * The same figure of several attempts. Its median, least and most are NaN if none has succeeded.
@@ -30,6 +32,12 @@ public record Spread(List<Double> values) {
 
   double total() {
     return Arrays.stream(sorted()).sum();
+  }
+
+  /** Combines each attempt with the same attempt of the other. Empty if they differ in their number of attempts. */
+  Spread paired(Spread other, DoubleBinaryOperator combine) {
+    return new Spread(IntStream.range(0, values.size() == other.values.size() ? values.size() : 0)
+      .mapToObj(attempt -> combine.applyAsDouble(values.get(attempt), other.values.get(attempt))).toList());
   }
 
   boolean measured() {

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * from the servers about as much processor time as a put costs them. This one sends prepared bytes, has no thread of
  * its own, and reads only the status and the length of an answer.
  */
-final class HttpPuts implements Request {
+public final class HttpPuts implements Request {
 
   private static final int LONGEST_ANSWER = 8_192;
   private static final String LENGTH = "\r\ncontent-length:";
@@ -36,7 +36,7 @@ final class HttpPuts implements Request {
   private final Deque<Connection> idle = new ArrayDeque<>();
   private int next;
 
-  HttpPuts(int port, List<HttpCall> puts) throws IOException {
+  public HttpPuts(int port, List<HttpCall> puts) throws IOException {
     this.server = new InetSocketAddress(Setup.HOST, port);
     this.puts = puts.stream().map(HttpCall::bytes).toList();
   }

@@ -91,15 +91,6 @@ class ReportTest {
   }
 
   @Test
-  void aLowerLatencyThanThatOfTheBaselineHasARatioAboveOne() {
-    Results results = new Results();
-    results.add(Contender.OURS, "distant", Sample.of(Metric.P50, 6));
-    results.add(Baseline.NAME, "distant", Sample.of(Metric.P50, 12));
-    assertHas(new Report(results).againstBaseline(Map.of("distant", Metric.P50)),
-      "| distant: p50 ms | 6.00 | 12.0, baseline | 2.00 x |");
-  }
-
-  @Test
   void withoutABaselineItsTableIsLeftOut() {
     assertFalse(new Report(throughputs(Map.of(Contender.OURS, 600))).page().contains("baseline"));
   }
