@@ -1,5 +1,6 @@
 package io.rafty.vertx.benchmarks.contenders;
 
+import io.rafty.vertx.benchmarks.load.Batch;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.load.Work;
 import io.rafty.vertx.benchmarks.load.Workload;
@@ -8,7 +9,7 @@ import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.service.Step;
-import io.vertx.core.Future;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,7 +61,8 @@ public final class ShopService implements Workload {
       .query(FirstItems.class, (shop, query, now) -> shop.items().values().stream().limit(query.count()).toList()));
     cluster = VerticleCluster.start(setup, service::newMachine);
     ServiceNode<Restocked> leader = service.on(cluster.leader().node());
-    RaftyContender.await(Future.all(COMMANDS.stream().map(leader::request).toList()));
+    Iterator<Restock> commands = COMMANDS.iterator();
+    Batch.fill(answer -> RaftyContender.tell(leader.request(commands.next()), answer), COMMANDS.size());
   }
 
   private static Item restock(Shop shop, Restock command, Step<Restocked> step) {

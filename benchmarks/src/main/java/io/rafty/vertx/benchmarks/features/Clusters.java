@@ -72,7 +72,7 @@ public final class Clusters {
 
   public WebLoads web() throws InterruptedException {
     ShopService shop = shop();
-    return once("web", WebLoads.class, unused -> new WebLoads(shop));
+    return once("web", WebLoads.class, _ -> new WebLoads(shop));
   }
 
   public ZoneLoads zones() throws InterruptedException {

@@ -1,8 +1,10 @@
 package io.rafty.vertx.benchmarks.features;
 
+import io.rafty.vertx.benchmarks.contenders.RaftyContender;
 import io.rafty.vertx.benchmarks.contenders.Setup;
 import io.rafty.vertx.benchmarks.contenders.VerticleCluster;
 import io.rafty.vertx.benchmarks.contenders.VerticleCluster.Server;
+import io.rafty.vertx.benchmarks.load.Batch;
 import io.rafty.vertx.benchmarks.load.Load;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.load.Work;
@@ -14,6 +16,7 @@ import io.rafty.vertx.shared.Watch;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -30,13 +33,9 @@ public final class SharedDataLoads {
 
   SharedDataLoads(Setup setup) throws InterruptedException {
     cluster = VerticleCluster.start(setup, SharedStateMachine::create);
-    Server leader = cluster.leader();
-    RaftMap<String, Buffer> map = map(leader);
-    int atOnce = 1_000;
-    for (int first = 0; first < KEYS.size(); first += atOnce) {
-      List<String> keys = KEYS.subList(first, first + atOnce);
-      leader.await(() -> Future.all(keys.stream().map(key -> map.put(key, value)).toList()));
-    }
+    RaftMap<String, Buffer> map = map(cluster.leader());
+    Iterator<String> keys = KEYS.iterator();
+    Batch.fill(answer -> RaftyContender.tell(map.put(keys.next(), value), answer), KEYS.size());
   }
 
   private RaftSharedData data(Server server) {

@@ -12,6 +12,9 @@ public final class Batch implements Answer {
 
   private static final int PATIENCE_SECONDS = 600;
 
+  /** A JVM that has compiled nothing yet may be so slow that the leader rejects the end of a longer queue. */
+  private static final int OUTSTANDING_WHILE_COLD = 32;
+
   private final Semaphore room;
   private volatile Optional<Throwable> failure = Optional.empty();
 
@@ -35,12 +38,17 @@ public final class Batch implements Answer {
     return count;
   }
 
+  /** Sends the requests that create the state of a new cluster, as {@link #run} does. */
+  public static void fill(Request request, int count) throws InterruptedException {
+    run(request, count, OUTSTANDING_WHILE_COLD);
+  }
+
   private void awaitRoom(int requests) throws InterruptedException {
     if (!room.tryAcquire(requests, PATIENCE_SECONDS, TimeUnit.SECONDS)) {
       throw new IllegalStateException("a request was not answered in " + PATIENCE_SECONDS + " s");
     }
     if (failure.isPresent()) {
-      throw new IllegalStateException("a request failed", failure.get());
+      throw new IllegalStateException("a request failed with " + failure.get(), failure.get());
     }
   }
 

@@ -105,6 +105,7 @@ final class Flow {
       throw new IllegalStateException("nothing was answered in " + millis + " ms; " + failures + " requests failed"
         + lastFailure.map(cause -> ", the last with " + cause).orElse(""));
     }
+    lastFailure.ifPresent(cause -> System.err.println(failures + " requests failed, the last with " + cause));
     return new Sample(Map.of(), course).with(Metric.PER_SECOND, count / seconds).with(Metric.FAILURES, failures)
       .with(Metric.P50, millis(50)).with(Metric.P99, millis(99)).with(Metric.P999, millis(99.9))
       .with(Metric.MAX, millis(100)).with(Metric.CPU, (used.process() + used.servers()) / 1e3 / count)
