@@ -14,8 +14,8 @@ public final class Benchmarks {
     java -jar benchmarks.jar WHAT [name=value ...]
 
       compare      rafty-vertx beside other libraries, etcd and PostgreSQL. Each part replaces its results in 'out'
-                   parts=main, which is durable,slow-syncs,service,transfers,distant,overload,failover,groups,
-                     http,client,start,idle (25 minutes a round); slow-syncs is simulated, and needs Linux and cc
+                   parts=main, which is durable,all-servers,slow-syncs,service,transfers,distant,overload,failover,
+                     groups,http,client,start,idle (30 minutes a round); slow-syncs is simulated, and needs Linux and cc
                    rounds=3 cold=10 warm-up=40 seconds=3 losses=20 groups=100 idle=60 neighbours=0
                    baseline=FOLDER (a built checkout of another commit) example=launcher (or java)
                    java-home=FOLDER (another JDK, on which the example's start is measured, too)

@@ -30,13 +30,13 @@ import java.util.stream.Stream;
  */
 final class Compare {
 
-  private static final List<String> MAIN = List.of("durable", "slow-syncs", "service", "transfers", "distant",
-    "overload", "failover", "groups", "http", "client", "start", "idle");
+  private static final List<String> MAIN = List.of("durable", "all-servers", "slow-syncs", "service", "transfers",
+    "distant", "overload", "failover", "groups", "http", "client", "start", "idle");
   /** "goals" is another name of "main", which scripts may use. */
   private static final Map<String, List<String>> SETS = Map.of("main", MAIN, "goals", MAIN);
   private static final List<String> WITH_ETCD = List.of("http", "start", "idle", "client");
   private static final List<String> WITH_BASELINE =
-    List.of("durable", "slow-syncs", "service", "distant", "start", "groups", "failover");
+    List.of("durable", "all-servers", "slow-syncs", "service", "distant", "start", "groups", "failover");
 
   private final List<String> parts;
   private final int rounds;
@@ -155,6 +155,7 @@ final class Compare {
       baseline, round, results);
     switch (part) {
       case "durable" -> libraries.durable();
+      case "all-servers" -> libraries.allServers();
       case "slow-syncs" -> {
         try (Scratch scratch = Scratch.create()) {
           libraries.slowSyncs(SlowSyncs.compile(scratch.path()));

@@ -94,6 +94,12 @@ record LibraryParts(Timing timing, List<String> contenders, Optional<Baseline> b
     }
   }
 
+  void allServers() throws IOException, InterruptedException {
+    for (Subject subject : withBaseline(libraries(), Baseline.NAME)) {
+      new AllServersPart(timing, results).measure(subject);
+    }
+  }
+
   void service() throws IOException, InterruptedException {
     for (Subject subject : withBaseline(List.of(Subject.of(ShopService.SUBJECT)), ShopService.SUBJECT_OF_BASELINE)) {
       noteOptions(subject);

@@ -63,6 +63,9 @@ final class LoadRun {
       }
     }
     System.out.println(results.summary());
+    if (kinds.contains(Kind.READ) && contenders.stream().map(Subject::name).anyMatch(Contender.JGROUPS::equals)) {
+      System.out.println(Names.WEAKER_READS);
+    }
     return results.isComplete();
   }
 

@@ -31,8 +31,8 @@ record TransfersPart(Timing timing, Results results) {
 
   private void service() throws IOException, InterruptedException {
     List<Step> steps = new ArrayList<>();
-    for (int i = Names.TRANSFER_CALLERS.size() - 1; i >= 0; i--) {
-      int callers = Names.TRANSFER_CALLERS.get(i);
+    for (int i = Names.FEW_TO_MANY_CALLERS.size() - 1; i >= 0; i--) {
+      int callers = Names.FEW_TO_MANY_CALLERS.get(i);
       String name = Names.callers(Names.TRANSFERS, callers);
       steps.add(steps.isEmpty() ? timing.warmed(name, Work.writes(callers)) : timing.next(name, Work.writes(callers)));
     }
@@ -50,7 +50,7 @@ record TransfersPart(Timing timing, Results results) {
     // a checkpoint costs more.
     PostgresTransfers transfers = PostgresTransfers.measure(programs.get(), timing.cold(), timing.seconds());
     results.note("PostgreSQL has the version " + transfers.version() + ".");
-    for (int callers : Names.TRANSFER_CALLERS) {
+    for (int callers : Names.FEW_TO_MANY_CALLERS) {
       results.add(Postgres.NAME, Names.callers(Names.TRANSFERS, callers), transfers.best(callers));
     }
   }

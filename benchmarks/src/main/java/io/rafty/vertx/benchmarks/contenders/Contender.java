@@ -12,23 +12,24 @@ public interface Contender extends AutoCloseable {
 
   String OURS = "rafty-vertx";
 
+  String JGROUPS = "jgroups-raft";
+
   String AERON = "Aeron";
 
   /** Every name that {@link #named} knows, ours first. */
-  List<String> NAMES = List.of(OURS, "jgroups-raft", AERON, "SOFAJRaft");
+  List<String> NAMES = List.of(OURS, JGROUPS, AERON, "SOFAJRaft");
 
   List<String> PEERS = NAMES.subList(1, NAMES.size());
 
   /** The peers that every round measures. */
-  List<String> RIVALS = List.of("jgroups-raft", AERON);
+  List<String> RIVALS = List.of(JGROUPS, AERON);
 
   /** Whether a contender supports this: not all read, or take requests at a follower. */
   static boolean does(String name, Work.Kind kind) {
     return switch (kind) {
       case WRITE -> true;
-      case READ, READ_AT_FOLLOWER, READ_AT_ALL -> !name.equals(AERON);
+      case WRITE_AT_FOLLOWER, WRITE_AT_ALL, READ, READ_AT_FOLLOWER, READ_AT_ALL -> !name.equals(AERON);
       case HALF_READS -> false;
-      case WRITE_AT_FOLLOWER, WRITE_AT_ALL -> List.of("rafty-vertx", Baseline.NAME, "jgroups-raft").contains(name);
     };
   }
 
@@ -66,7 +67,7 @@ public interface Contender extends AutoCloseable {
     /** Requests to replicate these bytes, made at this server. */
     Request writes(byte[] command);
 
-    /** Linearizable reads at this server. */
+    /** The strongest reads outside the log at this server. Except in jgroups-raft, they are linearizable. */
     Request reads();
 
     /** Runs work on the thread on which the server reports its changes. Not for load. */
@@ -94,7 +95,7 @@ public interface Contender extends AutoCloseable {
     return switch (name) {
       case "rafty-vertx", Baseline.NAME -> new RaftyContender();
       case "SOFAJRaft" -> new SofaContender();
-      case "jgroups-raft" -> new JgroupsContender();
+      case JGROUPS -> new JgroupsContender();
       case AERON -> new AeronContender();
       default -> throw new IllegalArgumentException("contender is '" + name + "'; allowed: "
         + String.join(", ", NAMES));

@@ -34,6 +34,9 @@ final class SofaContender implements Contender {
   private static final int ENTRIES_AT_ONCE = 4_096;
   private static final int BUFFER = 1 << 20;
 
+  /** Saves a timer for each read. */
+  private static final long NO_TIMEOUT = -1;
+
   @Override
   public Server start(int number, Setup setup) throws IOException {
     Path folder = Files.createDirectories(setup.folderOf(number));
@@ -59,7 +62,9 @@ final class SofaContender implements Contender {
       raft.setMaxElectionDelayMs(setup.electionTimeout());
     }
     RaftGroupService service = new RaftGroupService(GROUP, new PeerId(HOST, setup.ports().get(number)), options);
-    return new SofaServer(service, service.start());
+    Node node = service.start();
+    service.getRpcServer().registerProcessor(new SofaForwarder.Receiver(node));
+    return new SofaServer(service, node, new SofaForwarder(node));
   }
 
   @Override
@@ -78,22 +83,26 @@ final class SofaContender implements Contender {
     }
   }
 
-  private record SofaServer(RaftGroupService service, Node node) implements Server {
+  private record SofaServer(RaftGroupService service, Node node, SofaForwarder forwarder) implements Server {
 
     @Override
     public boolean leads() {
       return node.isLeader(false);
     }
 
+    /** A request keeps the role that this server had when the request was created. */
     @Override
     public Request writes(byte[] command) {
+      if (!leads()) {
+        return forwarder.writes(command);
+      }
       return answer -> node.apply(new Task(ByteBuffer.wrap(command), status -> tell(status, answer)));
     }
 
     @Override
     public Request reads() {
       byte[] context = new byte[0];
-      return answer -> node.readIndex(context, new ReadIndexClosure() {
+      return answer -> node.readIndex(context, new ReadIndexClosure(NO_TIMEOUT) {
         @Override
         public void run(Status status, long index, byte[] request) {
           tell(status, answer);
@@ -111,6 +120,7 @@ final class SofaContender implements Contender {
 
     @Override
     public void close() {
+      forwarder.close();
       service.shutdown();
       try {
         service.join();

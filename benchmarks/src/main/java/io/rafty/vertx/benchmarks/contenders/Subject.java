@@ -47,6 +47,15 @@ public record Subject(String name, List<String> jvm, List<String> launcher) {
     return with(List.of(COLD_OPTION));
   }
 
+  /**
+   * Returns the settings of this subject that may be the fastest when followers get requests. jgroups-raft then sends a
+   * message for each request and response. A bundler combines those messages, but adds a thread to their way.
+   */
+  public List<Subject> settingsForForwarding() {
+    return name.equals(Contender.JGROUPS)
+      ? List.of(this, with(List.of("-D" + JgroupsContender.BUNDLER + "=transfer-queue"))) : List.of(this);
+  }
+
   /** The same subject on a simulated slow disk. */
   public Subject on(SlowSyncs disk) {
     return new Subject(name, with(List.of(SlowSyncs.JVM_OPTION)).jvm, disk.launcher());

@@ -24,7 +24,7 @@ record ManualTables(Results results) {
     Map<String, String> blocks = new LinkedHashMap<>();
     blocks.put("charts", CallersChart.all(results).stream().map(Chart::asciidoc).collect(Collectors.joining()));
     blocks.put("machine", results.machines());
-    blocks.put("durable", durable().asciidoc() + coldOptions());
+    blocks.put("durable", durable().asciidoc() + coldOptions() + allServers());
     blocks.put("slow-syncs", byCallers(Contender.NAMES, Names.SLOW_SYNCS).asciidoc());
     blocks.put("service", byCallers(List.of(ShopService.SUBJECT), Names.SHOP).asciidoc() + transfers().asciidoc());
     blocks.put("distant", byCallers(List.of(Contender.OURS), Names.DISTANT).asciidoc());
@@ -42,6 +42,7 @@ record ManualTables(Results results) {
         Metric.PER_SECOND)
       .row(throughput(1_024), Names.durable(1_024), Metric.PER_SECOND)
       .row(throughput(1_024) + ", first ten seconds", firstSeconds())
+      .row(throughput(1_024) + ", on all servers", Names.callers(Names.ALL_SERVERS, 1_024), Metric.PER_SECOND)
       .row(throughput(1_024) + ", `Service.create`", Contender.NAMES.stream().map(library -> new Figure(
         library.equals(Contender.OURS) ? ShopService.SUBJECT : library, Names.callers(Names.SHOP, 1_024),
         Metric.PER_SECOND)).toList())
@@ -97,9 +98,29 @@ record ManualTables(Results results) {
       .row("CPU time per command, 1,024 callers, µs", Names.durable(1_024), Metric.CPU);
   }
 
+  /** The table of commands and reads on all servers, with what a reader must know to compare its columns. */
+  private String allServers() {
+    FigureTable table = new FigureTable(results, Contender.NAMES);
+    for (String load : Names.LOADS_OF_ALL_SERVERS) {
+      for (int callers : Names.FEW_TO_MANY_CALLERS) {
+        table.row(Character.toUpperCase(load.charAt(0)) + load.substring(1) + " per second, " + Names.callers(callers),
+          Names.callers(load, callers), Metric.PER_SECOND);
+      }
+    }
+    String figures = table.asciidoc();
+    if (figures.isEmpty()) {
+      return "";
+    }
+    boolean hasWeakerReads = results.notes().containsKey(Names.WEAKER_READS);
+    return "In the next table, _all servers_ means that each request goes to the next of the three servers, as behind a"
+      + " load balancer. The reads of rafty-vertx and SOFAJRaft are linearizable, and do not rely on clocks. SOFAJRaft"
+      + " does not forward commands, so the benchmark forwards them in batches. Aeron has no reads outside its log,"
+      + " and its clients connect to the leader.\n\n" + figures + (hasWeakerReads ? Names.WEAKER_READS + "\n\n" : "");
+  }
+
   private FigureTable transfers() {
     FigureTable table = new FigureTable(results, List.of(ShopService.SUBJECT, Postgres.NAME));
-    for (int callers : Names.TRANSFER_CALLERS) {
+    for (int callers : Names.FEW_TO_MANY_CALLERS) {
       String name = Names.callers(Names.TRANSFERS, callers);
       table.row("Transfers per second, " + Names.callers(callers), Stream.of(BankService.SUBJECT, Postgres.NAME)
         .map(subject -> new Figure(subject, name, Metric.PER_SECOND)).toList());

@@ -27,9 +27,19 @@ public final class Names {
   public static final String DISTANT = "round trips of " + ROUND_TRIP_MILLIS + " ms (simulated)";
   public static final String SHOP = "shop service";
   public static final String TRANSFERS = "transfers among 100,000 accounts";
+  public static final String ALL_SERVERS = "commands on all servers";
+  public static final String READS_ON_ALL_SERVERS = "reads on all servers";
+  public static final String READS_ON_THE_LEADER = "reads on the leader";
 
-  /** The numbers of callers of {@link #TRANSFERS}. */
-  public static final List<Integer> TRANSFER_CALLERS = List.of(1, 64, 1_024);
+  /** The numbers of callers of {@link #TRANSFERS} and of {@link #LOADS_OF_ALL_SERVERS}. */
+  public static final List<Integer> FEW_TO_MANY_CALLERS = List.of(1, 64, 1_024);
+
+  static final List<String> LOADS_OF_ALL_SERVERS = List.of(ALL_SERVERS, READS_ON_ALL_SERVERS, READS_ON_THE_LEADER);
+
+  /** Goes with every figure for the reads of jgroups-raft. */
+  public static final String WEAKER_READS = "The reads of jgroups-raft promise less. When no command is in the same"
+    + " batch, its leader responds without waiting for a majority, so a leader that was replaced can return old data."
+    + " Its only linearizable read is a command.";
 
   public static final String TUNED_COLD = "durable, 1,024 callers" + COLD + ", with `" + Subject.COLD_OPTION + "`";
   public static final String START = "start of three processes to the first write";

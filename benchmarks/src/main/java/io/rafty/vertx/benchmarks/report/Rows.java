@@ -30,7 +30,7 @@ record Rows(Results results) {
   }
 
   List<Row> transfers() {
-    return Names.TRANSFER_CALLERS.stream().map(callers -> new Row(results, Names.callers(Names.TRANSFERS, callers),
+    return Names.FEW_TO_MANY_CALLERS.stream().map(callers -> new Row(results, Names.callers(Names.TRANSFERS, callers),
       Metric.PER_SECOND, BankService.SUBJECT, List.of(Postgres.NAME))).toList();
   }
 
@@ -68,6 +68,7 @@ record Rows(Results results) {
         before(Names.durable(1_024), Metric.COMPILERS),
         before(Names.independent(Names.DURABLE), Metric.HEAP)),
       byCallers(Names.SLOW_SYNCS, Contender.OURS, baseline),
+      allServers(baseline),
       byCallers(Names.DISTANT, Contender.OURS, baseline),
       byCallers(Names.SHOP, ShopService.SUBJECT, List.of(ShopService.SUBJECT_OF_BASELINE)),
       Stream.of(
@@ -92,7 +93,12 @@ record Rows(Results results) {
 
   List<Row> libraries() {
     return Stream.of(byCallers(Names.DURABLE, Contender.OURS, Contender.PEERS),
-      byCallers(Names.SLOW_SYNCS, Contender.OURS, Contender.PEERS), otherLoads()).flatMap(rows -> rows).toList();
+      byCallers(Names.SLOW_SYNCS, Contender.OURS, Contender.PEERS), otherLoads(), allServers(Contender.PEERS))
+      .flatMap(rows -> rows).toList();
+  }
+
+  private Stream<Row> allServers(List<String> rivals) {
+    return Names.LOADS_OF_ALL_SERVERS.stream().flatMap(load -> byCallers(load, Contender.OURS, rivals));
   }
 
   private Stream<Row> otherLoads() {

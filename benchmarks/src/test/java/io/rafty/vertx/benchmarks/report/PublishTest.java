@@ -83,6 +83,24 @@ class PublishTest {
   }
 
   @Test
+  void theReadsOfJgroupsArePublishedWithTheirWeakness() throws IOException {
+    String reads = Names.callers(Names.READS_ON_ALL_SERVERS, 64);
+    measured(Contender.OURS, Names.callers(Names.ALL_SERVERS, 1_024), Metric.PER_SECOND, 700);
+    measured(Contender.OURS, reads, Metric.PER_SECOND, 800);
+    new Report(results).publish(project);
+    assertHas(Pages.README, "1,024 callers, on all servers | 700 |");
+    assertFalse(read(Pages.PERFORMANCE).contains(Names.WEAKER_READS));
+
+    results.note(Names.WEAKER_READS);
+    measured(Contender.JGROUPS, reads, Metric.PER_SECOND, 900);
+    new Report(results).publish(project);
+    assertHas(Pages.PERFORMANCE,
+      "| Reads on all servers per second, 64 callers | 800 | 900\n|===\n\n" + Names.WEAKER_READS);
+    assertHas(Pages.RAW_RESULTS, "| reads on all servers, 64 callers: per second | 800 | 900 |");
+    assertHas(Pages.RAW_RESULTS, Names.WEAKER_READS);
+  }
+
+  @Test
   void aPartWithoutResultsLosesItsTableAndItsChart() throws IOException {
     String empty = read(Pages.PERFORMANCE);
     Path chart = project.resolve("src-docs/images/slow-syncs.svg");

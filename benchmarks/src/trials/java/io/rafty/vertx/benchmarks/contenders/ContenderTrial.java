@@ -47,7 +47,8 @@ class ContenderTrial {
   @FieldSource("IN_THIS_JVM")
   void answersTheSupportedRequestsAtAFollower(String name) throws Exception {
     try (Cluster cluster = Cluster.start(name, Setup.of(3, true, true, folder))) {
-      for (Work.Kind kind : List.of(Work.Kind.WRITE_AT_FOLLOWER, Work.Kind.READ_AT_FOLLOWER)) {
+      for (Work.Kind kind : List.of(Work.Kind.WRITE_AT_FOLLOWER, Work.Kind.READ_AT_FOLLOWER, Work.Kind.WRITE_AT_ALL,
+        Work.Kind.READ_AT_ALL)) {
         if (Contender.does(name, kind)) {
           Work work = new Work(kind, 100, 1, 0);
           assertEquals(COMMANDS, answered(cluster.request(work)), kind::name);
