@@ -5,6 +5,7 @@ import io.rafty.vertx.entries.EntryPayload;
 import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -207,6 +208,10 @@ public final class Envelope implements EntryPayload {
   /** The name of the state machine for which the command is; empty for the one without a name. */
   public String machine() {
     return address.length == 0 ? "" : new String(address, 1, address.length - 1, StandardCharsets.UTF_8);
+  }
+
+  public boolean hasSameMachine(Envelope other) {
+    return Arrays.equals(address, other.address);
   }
 
   public Buffer command() {

@@ -2,8 +2,11 @@ package io.rafty.vertx.spi;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.message.ClientCommand;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.ScopedCommand;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 
 /**
@@ -11,6 +14,15 @@ import io.vertx.core.buffer.Buffer;
  * other servers and of remote clients. Not for applications. May be called from any thread.
  */
 public interface RaftEndpoint extends RaftRequests {
+
+  /**
+   * Carries out the commands of a batch in their order, each as {@link #command} does.
+   *
+   * @param responses gets one outcome for each command, on the node's thread
+   * @return completes when the commands have begun. Fails with {@link io.rafty.vertx.RejectedException} only if none of
+   *     them has begun
+   */
+  Future<Void> commands(CommandBatch batch, Handler<CommandBatchResponse> responses);
 
   /**
    * Applies a command of a client that finds the leader itself.

@@ -13,11 +13,14 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.Waiting;
+import io.rafty.vertx.batching.BatchingPeer;
 import io.rafty.vertx.http.wire.Addressed;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.spi.Peer;
@@ -28,14 +31,17 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +102,28 @@ class GroupRouterTest {
     assertEquals(100, orders.calls.get());
     assertEquals(100, users.calls.get());
     assertEquals(1, connections.get());
+  }
+
+  @Test
+  void aBatchReachesItsGroupAndGetsItsResponsesInOrderFromAnotherThread() {
+    StubNode stock = new StubNode();
+    List<CommandBatchResponse> sent = IntStream.range(0, CommandBatch.MAX_COMMANDS).mapToObj(position ->
+      new CommandBatchResponse(position, List.of(CommandResponse.result(Buffer.buffer("r" + position))),
+        position == CommandBatch.MAX_COMMANDS - 1)).toList();
+    stock.onBatch = (batch, responses) -> {
+      sent.forEach(responses::handle);
+      return Future.succeededFuture();
+    };
+    mount("stock", stock, ((VertxInternal) world.vertx).createEventLoopContext());
+    CommandBatch batch = new CommandBatch("c1", Collections.nCopies(sent.size(), Buffer.buffer("c")), 1);
+    List<CommandBatchResponse> received = new CopyOnWriteArrayList<>();
+
+    await(((BatchingPeer) peer("stock")).commands(batch, received::add));
+    CommandResponse ofMissingGroup = await(((BatchingPeer) peer("missing")).commands(batch, received::add));
+
+    assertEquals(sent, received);
+    assertEquals(RejectedException.Reason.STOPPED, ofMissingGroup.reason());
+    assertEquals(0, orders.calls.get() + users.calls.get());
   }
 
   @Test

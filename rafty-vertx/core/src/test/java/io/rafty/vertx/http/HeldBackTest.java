@@ -171,7 +171,7 @@ class HeldBackTest {
   @Test
   void requestsAndAnswersHaveChecksums() {
     peer();
-    assertEquals(Set.of(WireVersion.NEWEST), versions);
+    assertEquals(Set.of(2), versions, "the oldest version with checksums, because a request cannot negotiate");
   }
 
   @Test

@@ -194,7 +194,7 @@ class WireCodecTest {
   void otherVersionsAndKindsAreRefused() {
     Buffer vote = WireMessageType.REQUEST_VOTE_RESPONSE.encode(new RequestVoteResponse(1, true));
     assertMalformed(WireMessageType.REQUEST_VOTE, vote, "expected RequestVote and found RequestVoteResponse");
-    assertMalformed(WireMessageType.REQUEST_VOTE_RESPONSE, vote.copy().setByte(0, (byte) 3), "version is 3");
+    assertMalformed(WireMessageType.REQUEST_VOTE_RESPONSE, vote.copy().setByte(0, (byte) 4), "version is 4");
     assertMalformed(WireMessageType.REQUEST_VOTE_RESPONSE, vote.copy().setByte(1, (byte) 77), "kind is 77");
     assertMalformed(WireMessageType.REQUEST_VOTE_RESPONSE, vote.copy().setByte(1, (byte) 0), "kind is 0");
   }

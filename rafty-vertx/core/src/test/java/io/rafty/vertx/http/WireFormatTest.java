@@ -20,6 +20,8 @@ import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.InstallSnapshot;
@@ -114,9 +116,13 @@ class WireFormatTest {
     }
   }
 
-  private static <T> Buffer framed(String group, Sample<T> sample) {
+  private static Buffer framed(String group, Sample<?> sample) {
+    return framed(2, group, sample);
+  }
+
+  private static <T> Buffer framed(int version, String group, Sample<T> sample) {
     Buffer out = Buffer.buffer();
-    Frames.append(out, 2, 77, group, sample.kind(), sample.message());
+    Frames.append(out, version, 77, group, sample.kind(), sample.message());
     return out;
   }
 
@@ -135,6 +141,24 @@ class WireFormatTest {
       Sample<?> vote = samples().get("RequestVoteResponse");
       Buffer addressed = messageIn(golden.check("for a group", framed("orders", vote)));
       assertRead(vote, WireMessageType.ADDRESSED.decode(addressed).message());
+    }
+  }
+
+  @Test
+  void everyFrameKeepsItsThirdFormat() throws IOException {
+    Map<String, Sample<?>> all = samples();
+    all.put("CommandBatch", new Sample<>(WireMessageType.COMMAND_BATCH,
+      new CommandBatch("cluster", List.of(Buffer.buffer("one"), Buffer.buffer(), Buffer.buffer("three")), 2)));
+    all.put("CommandBatchResponse", new Sample<>(WireMessageType.COMMAND_BATCH_RESPONSE, new CommandBatchResponse(0,
+      List.of(CommandResponse.result(Buffer.buffer("result")), CommandResponse.result(Buffer.buffer())), false)));
+    all.put("CommandBatchResponse, the last", new Sample<>(WireMessageType.COMMAND_BATCH_RESPONSE,
+      new CommandBatchResponse(2, List.of(new CommandResponse(CommandResponse.Outcome.REJECTED, Buffer.buffer(),
+        Reason.OVERLOADED, "message", "leader")), true)));
+    try (Golden golden = Golden.open("wire-3.txt")) {
+      all.forEach((name, sample) -> assertRead(sample, messageIn(golden.check(name, framed(3, "", sample)))));
+      Sample<?> batch = all.get("CommandBatch");
+      Buffer addressed = messageIn(golden.check("for a group", framed(3, "orders", batch)));
+      assertRead(batch, WireMessageType.ADDRESSED.decode(addressed).message());
     }
   }
 
@@ -167,7 +191,7 @@ class WireFormatTest {
       Buffer later = sample.encoded().setByte(0, (byte) (WireVersion.NEWEST + 1));
       String why = assertThrows(MalformedMessageException.class, () -> sample.kind().decode(later), name)
         .getMessage();
-      assertTrue(why.contains("version is 3, but this server knows 1 to 2: upgrade the older"), why);
+      assertTrue(why.contains("version is 4, but this server knows 1 to 3: upgrade the older"), why);
     });
   }
 
@@ -183,6 +207,6 @@ class WireFormatTest {
       assertTrue(why.contains("'" + nonsense + "'") && why.contains("upgrade the older"), why);
     }
     assertEquals(1, WireVersion.agreed(null));
-    assertThrows(MalformedMessageException.class, () -> WireVersion.agreed("3"), "this server knows only 1 and 2");
+    assertThrows(MalformedMessageException.class, () -> WireVersion.agreed("4"), "this server knows only 1 to 3");
   }
 }

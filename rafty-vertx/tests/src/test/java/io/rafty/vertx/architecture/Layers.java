@@ -65,6 +65,7 @@ final class Layers {
     new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.(Vertx|VerticleBase)"),
     new Row(".memory.*", "java.util.."),
     new Row(".builtin.*", "java.util.Optional"),
+    new Row(".batching.*", ".builtin.* .message.* io.vertx.core.(Future|Handler)"),
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* io.vertx.core.buffer.Buffer"),
     new Row(".conditions.*", ".(NodeCondition|RaftEvent) .safecalls.Failures java.util.. java.io.IOException "
       + "io.vertx.core.json.JsonObject"),
@@ -73,14 +74,14 @@ final class Layers {
     new Row(".eventloop.*", "java.util.. io.vertx.core.(Context|Handler)"),
     new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
-    new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.* .eventloop.* "
+    new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.* .eventloop.* .batching.* "
       + ".transaction.* .report.*"),
     new Row(".session.*", BASE + ".divergence.* .transaction.*"),
     new Row(".transaction.*", BASE),
     new Row(".divergence.*", BASE),
     new Row(".log.*", BASE + ".log.."),
     new Row(".backup.*", BASE + ".log.(Disk|FolderDisk) .log.snapshots.SnapshotScan"),
-    new Row(".http.*", HTTP + ".http.."),
+    new Row(".http.*", HTTP + ".http.. .batching.*"),
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits .groups.ServerHealthConditions"),
     new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.(Env|RunningHandler) "
       + ".http.exchange.BodyMemory com.fasterxml.jackson.core.*"),

@@ -6,6 +6,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.CommandBatch;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
@@ -20,6 +21,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Turns a leader's message into any other message between servers. The cluster, the receiver and the sender stay the
@@ -115,6 +117,12 @@ record Lies(Numbers numbers, Buffer state) {
     Buffer body = heard.entries().isEmpty() ? Buffer.buffer(text()) : numbers.bytes(heard.entries().get(0).data());
     return new CommandRequest(heard.clusterId(), kinds[numbers.random().nextInt(kinds.length)], body,
       numbers.random().nextInt(20));
+  }
+
+  /** Some commands like those of {@link #request}, for that cluster. */
+  CommandBatch batch(AppendEntries heard, String clusterId) {
+    return new CommandBatch(clusterId, Stream.generate(() -> command(heard).body())
+      .limit(numbers.random().nextInt(1, 5)).toList(), numbers.random().nextInt(20));
   }
 
   /** An answer with other numbers in it. */

@@ -5,14 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.http.MalformedMessageException;
+import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,7 +71,9 @@ class MessageFuzzTest {
       for (int times = !stranger && kind == PeerRequestType.SNAPSHOT ? 3 : 1; times > 0; times--) {
         sent++;
         try {
-          answers.add(send(kind, to, numbers, request));
+          answers.add(request instanceof CommandRequest command && random.nextBoolean()
+            ? sendBatch(to, numbers, lies.batch(real.message(), command.clusterId()))
+            : send(kind, to, numbers, request));
         } catch (MalformedMessageException refused) {
           return;
         }
@@ -75,6 +82,20 @@ class MessageFuzzTest {
           cluster.run(2_000);
         }
       }
+    }
+
+    /** The result completes only if the batch is rejected, or if each of its commands gets one outcome. */
+    private Future<?> sendBatch(PlayedServer to, Numbers numbers, CommandBatch lie) {
+      Buffer bytes = WireMessageType.COMMAND_BATCH.encode(lie);
+      CommandBatch batch =
+        WireMessageType.COMMAND_BATCH.decode(random.nextInt(8) == 0 ? numbers.changed(bytes) : bytes);
+      AtomicInteger open = new AtomicInteger(batch.commands().size());
+      Promise<Void> answered = Promise.promise();
+      return to.node().endpoint().commands(batch, response -> {
+        if (open.addAndGet(-response.outcomes().size()) == 0 && response.last()) {
+          answered.complete();
+        }
+      }).compose(begun -> answered.future());
     }
 
     private <Q> Future<?> send(PeerRequestType<Q, ?> kind, PlayedServer to, Numbers numbers, Object request) {

@@ -11,7 +11,9 @@ import io.vertx.core.buffer.Buffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * A cluster on the production transport, with options at the ends of their ranges, and with commands and results up to
@@ -27,6 +29,9 @@ public final class ExtremeRun {
   public static final String SAME_OUTCOME = "same outcome";
 
   private static final int FAULTS = 2;
+  /** The number of commands that are sent at once, and more bytes than they have together. */
+  private static final int BURST = 9;
+  private static final int BURST_BYTES = 1024;
   /**
    * Limits the size of commands, because the simulated logs are in memory and the invariant checks keep all entries.
    */
@@ -59,9 +64,25 @@ public final class ExtremeRun {
 
   /** Throws a {@link Violation} if an invariant is broken. */
   public static void run(long seed, Plant plant) {
+    run(new ExtremeRun(seed, plant), ExtremeRun::play);
+  }
+
+  /**
+   * Sends several commands at once, without faults. Half of the seeds have no sessions, whose retries would hide a lost
+   * result. Returns the events that the run has covered.
+   */
+  public static Coverage runWithBursts(long seed, Plant plant) {
     ExtremeRun run = new ExtremeRun(seed, plant);
+    if (seed % 2 == 0) {
+      run.options.setSessionTimeout(0);
+    }
+    run(run, ExtremeRun::sendBursts);
+    return run.cluster.coverage();
+  }
+
+  private static void run(ExtremeRun run, Consumer<ExtremeRun> script) {
     try {
-      run.play();
+      script.accept(run);
     } catch (Violation broken) {
       String seen = broken.getMessage().substring(broken.invariant().length() + 2).lines().findFirst().orElse("");
       throw new Violation(broken.invariant(), seen + ", at " + run.cluster.world().millis() + " ms with "
@@ -79,6 +100,12 @@ public final class ExtremeRun {
       calm();
     }
     noAlarm.check();
+  }
+
+  private void sendBursts() {
+    cluster.start("1", "2", "3");
+    settle();
+    cluster.servers().forEach(this::askAtOnce);
   }
 
   private void calm() {
@@ -153,6 +180,27 @@ public final class ExtremeRun {
           : outcome.failed() ? outcome.cause() : "nothing"));
       }
       cluster.run(options.getRequestTimeout() < ENOUGH_MILLIS ? 20 : 0);
+    }
+  }
+
+  /** Sends small commands that a follower may forward in one batch. Their results have all sizes. */
+  private void askAtOnce(SimServer server) {
+    // a single command first, which opens the stream and shows whether the options allow any request
+    Future<Buffer> first = server.node().request(SizedMachine.asking(0, 1));
+    cluster.runUntil("the request ends", Integer.MAX_VALUE, first::isComplete);
+    int commands = Math.min(BURST, options.getMaxPendingRequests());
+    if (first.failed() || options.getRequestTimeout() < ENOUGH_MILLIS || options.getMaxPendingBytes() < BURST_BYTES) {
+      return;
+    }
+    // each drawn size follows two small results, whose response it must not share if it is large
+    List<Integer> sizes = IntStream.range(0, commands).mapToObj(i -> i % 3 == 2 ? resultBytes() : i % 3).toList();
+    List<Future<Buffer>> outcomes =
+      sizes.stream().map(bytes -> server.node().request(SizedMachine.asking(bytes, 1))).toList();
+    cluster.runUntil("the requests end", Integer.MAX_VALUE, () -> outcomes.stream().allMatch(Future::isComplete));
+    List<?> ends = outcomes.stream().map(each -> each.succeeded() ? each.result().length() : each.cause()).toList();
+    if (!ends.equals(sizes)) {
+      throw new Violation(SAME_OUTCOME, "commands with results of " + sizes + " bytes end at " + server.state().role()
+        + " " + server.id() + " with " + ends);
     }
   }
 

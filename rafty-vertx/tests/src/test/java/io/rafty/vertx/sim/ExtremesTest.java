@@ -1,7 +1,10 @@
 package io.rafty.vertx.sim;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +17,16 @@ class ExtremesTest {
   void aClusterWorksWithAllOptionsAndSizesThatAreAllowed() {
     Seeds.check("ExtremesTest", Depth.of("rafty.sim.extreme.seeds", 6, 100),
       seed -> ExtremeRun.run(seed, Plant.NONE));
+  }
+
+  @Test
+  void eachCommandOfABatchGetsItsResultWhateverItsSize() {
+    AtomicLong partialResponses = new AtomicLong();
+
+    Seeds.check("ExtremesTest", Depth.of("rafty.sim.extreme.seeds", 6, 100), seed ->
+      partialResponses.addAndGet(ExtremeRun.runWithBursts(seed, Plant.NONE).of(BatchRules.PARTIAL_RESPONSES)));
+
+    assertTrue(partialResponses.get() > 0 || Long.getLong("rafty.sim.seed") != null, "no batch had several responses");
   }
 
   /**

@@ -18,7 +18,8 @@ class FloodTest {
   private static final long SEEDS = Depth.of("rafty.sim.flood.seeds", CI_SEEDS, 300);
   private static final List<String> EXPECTED = List.of("commands that succeeded", "reads that succeeded",
     "commands with unknown outcome", "commands rejected: OVERLOADED", "commands rejected: NO_LEADER",
-    "commands rejected: STOPPED", "commands that come again after they were applied");
+    "commands rejected: STOPPED", "commands that come again after they were applied", BatchRules.BATCHES,
+    BatchRules.PARTIAL_RESPONSES, BatchRules.REJECTIONS);
 
   @Test
   void callersAreToldTheTruthAboutTheirRequests() {

@@ -1,10 +1,14 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.message.ClientCommand;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
+import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.ScopedCommand;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -13,10 +17,11 @@ import java.util.function.Supplier;
  * Reports the requests that a transport passes to a node, and their answers, to the invariant checks.
  *
  * @param ended  true once the node's process has ended
+ * @param old    true if the server has told the others that it reads no batches of commands
  * @param caller the server that has sent the request that is being passed to the node
  */
-record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier ended, Supplier<SimServer> caller)
-  implements RaftEndpoint, PeerRequestAdapter {
+record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier ended, boolean old,
+                        Supplier<SimServer> caller) implements RaftEndpoint, PeerRequestAdapter {
 
   @Override
   public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {
@@ -41,6 +46,26 @@ record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier end
           cluster.judges().observeResponse(server, from, arrived, end.result());
         }
       });
+  }
+
+  @Override
+  public Future<Void> commands(CommandBatch batch, Handler<CommandBatchResponse> responses) {
+    SimServer from = caller.get();
+    Judges judges = from.cluster().judges();
+    boolean foreign = from.cluster() != server.cluster();
+    BatchRules rules = new BatchRules(server, batch);
+    if (!foreign) {
+      batch.commands().forEach(body -> judges.observeRequest(from, server,
+        new CommandRequest(batch.clusterId(), CommandRequest.Kind.COMMAND, body, batch.hops())));
+      judges.observe(server, () -> rules.checkRequest(from, old));
+    }
+    return node.commands(batch, response -> {
+      judges.observe(server, () -> rules.checkResponse(response));
+      if (foreign) {
+        response.outcomes().forEach(outcome -> judges.observeForeignResponse(server, from, outcome));
+      }
+      responses.handle(response);
+    });
   }
 
   @Override

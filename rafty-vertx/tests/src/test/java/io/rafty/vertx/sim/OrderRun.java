@@ -86,6 +86,19 @@ public final class OrderRun {
     new OrderRun(seed, plant).run(OrderRun::playFaults);
   }
 
+  /**
+   * One of the scripts above on the production transport, on which followers forward batches to most leaders. Returns
+   * the events that the run has covered.
+   */
+  public static Coverage overHttp(long seed, Plant plant) {
+    List<Consumer<OrderRun>> scripts =
+      List.of(OrderRun::overloadNewLeader, OrderRun::handOver, OrderRun::leaveGaps, OrderRun::playFaults);
+    OrderRun run = new OrderRun(seed, plant);
+    run.cluster.overHttpInOneOf(1, 0);
+    run.run(scripts.get(Math.floorMod(seed, scripts.size())));
+    return run.cluster.coverage();
+  }
+
   private void run(Consumer<OrderRun> script) {
     try {
       script.accept(this);

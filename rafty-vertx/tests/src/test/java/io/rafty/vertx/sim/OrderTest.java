@@ -1,7 +1,10 @@
 package io.rafty.vertx.sim;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Seeded runs of {@link OrderRun}: {@code -Drafty.sim.order.seeds=N}. */
@@ -33,6 +36,16 @@ class OrderTest {
   @Test
   void aLostCommandDoesNotBlockATransportWithFewConnections() {
     Seeds.check("OrderTest", SEEDS, seed -> OrderRun.fewConnections(seed, Plant.NONE));
+  }
+
+  @Test
+  void batchesOfForwardedCommandsCostNeitherOrderNorProgress() {
+    AtomicLong batches = new AtomicLong();
+
+    Seeds.check("OrderTest", SEEDS,
+      seed -> batches.addAndGet(OrderRun.overHttp(seed, Plant.NONE).of(BatchRules.BATCHES)));
+
+    assertTrue(batches.get() > 0 || Long.getLong("rafty.sim.seed") != null, "no follower has sent a batch");
   }
 
   @Test

@@ -54,10 +54,14 @@ public final class TrueOutcomes implements Observer {
 
     private long count;
     private Future<Void> running = Future.succeededFuture();
+    /** So many further commands are applied before {@link #running} has an effect. */
+    private int beforeHang;
 
     @Override
     public Future<Buffer> apply(long index, Buffer command) {
-      return running.map(resumed -> Buffer.buffer().appendInt(command.getInt(0)).appendLong(++count));
+      Future<Void> turn = beforeHang > 0 ? Future.succeededFuture() : running;
+      beforeHang = Math.max(0, beforeHang - 1);
+      return turn.map(resumed -> Buffer.buffer().appendInt(command.getInt(0)).appendLong(++count));
     }
 
     @Override
@@ -96,6 +100,12 @@ public final class TrueOutcomes implements Observer {
 
   /** Lets the state machine of a server hang in its next command, until the given time is over. */
   void hang(SimServer server, long millis) {
+    hangAfter(server, 0, millis);
+  }
+
+  /** The same after so many further commands. */
+  void hangAfter(SimServer server, int commands, long millis) {
+    ((Counter) server.machine()).beforeHang = commands;
     Promise<Void> resumed = Promise.promise();
     ((Counter) server.machine()).running = resumed.future();
     SimEnv process = server.env();

@@ -54,6 +54,11 @@ public final class ClientExchange {
      */
     void answered(Buffer message);
 
+    /** True after {@link #answered} if the server will send further answers to this request. */
+    default boolean awaitsMore() {
+      return false;
+    }
+
     /** Fails a request that was sent, or may have been. */
     void lost(String why);
 
@@ -371,6 +376,9 @@ public final class ClientExchange {
       throw new MalformedMessageException("received a response to request " + id + ", which is not pending");
     }
     call.answered(message);
+    if (call.awaitsMore()) {
+      return;
+    }
     outstanding.remove(id);
     if (!isOver()) {
       owner.answered(this, call);
@@ -396,6 +404,11 @@ public final class ClientExchange {
   /** About how many bytes of an incomplete answer have arrived. */
   public int arriving() {
     return frames.held();
+  }
+
+  /** True if the server has agreed to a version that has batches of commands. */
+  public boolean readsCommandBatches() {
+    return agreed && version >= WireVersion.BATCHES;
   }
 
   public int status() {

@@ -2,12 +2,16 @@ package io.rafty.vertx.http.exchange;
 
 import io.rafty.vertx.eventloop.WakeupBatcher;
 import io.rafty.vertx.http.MalformedMessageException;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
@@ -40,20 +44,39 @@ public final class Dispatcher implements ServerExchange.Service {
 
   @Override
   public void take(ServerExchange exchange, long id, Buffer message) {
-    take(exchange, id, RaftCall.of(message), message);
-  }
-
-  private <Q, A> void take(ServerExchange exchange, long id, RaftCall<Q, A> call, Buffer message) {
-    exchange.answerLater(id, message.length(), call.answer(), perform(call, message, exchange));
+    take(exchange, id, message.length(), RaftCall.of(message), message);
   }
 
   /**
-   * Handles a message that came over an exchange.
+   * Handles a message that came over an exchange, in a request of {@code size} bytes, and answers it. May be called
+   * from any thread.
    *
-   * @return completes on any thread
    * @throws MalformedMessageException if the message is not this type of request; the node was not called
    */
-  public <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message, ServerExchange exchange) {
+  public <Q, A> void take(ServerExchange exchange, long id, int size, RaftCall<Q, A> call, Buffer message) {
+    if (call == RaftCall.COMMAND_BATCH) {
+      takeBatch(exchange, id, size, WireMessageType.COMMAND_BATCH.decode(message));
+    } else {
+      exchange.answerLater(id, size, call.answer(), perform(call, message, exchange));
+    }
+  }
+
+  private void takeBatch(ServerExchange exchange, long id, int size, CommandBatch batch) {
+    // The last response ends the request, so it takes the same way to the connection's context as the others.
+    Promise<CommandBatchResponse> last = Promise.promise();
+    exchange.answerLater(id, size, WireMessageType.COMMAND_BATCH_RESPONSE, last.future());
+    BiConsumer<CommandBatchResponse, Throwable> send = (response, none) -> {
+      if (response.last()) {
+        last.tryComplete(response);
+      } else if (!last.future().isComplete()) {
+        exchange.answerInPart(id, response);
+      }
+    };
+    ExceptionSafeCalls.call(() -> node.commands(batch,
+      response -> on(exchange.context(), Future.succeededFuture(response), send))).onFailure(last::tryFail);
+  }
+
+  private <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message, ServerExchange exchange) {
     Q request = call.request().decode(message);
     Optional<Leader> before = leader;
     Future<A> answer = perform(call, request);

@@ -5,6 +5,8 @@ import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.InstallSnapshot;
@@ -54,6 +56,12 @@ public record RaftCall<Q, A>(String path, WireMessageType<Q> request, WireMessag
   public static final RaftCall<Long, Long> PULSE = new RaftCall<>("", WireMessageType.GREETING,
     WireMessageType.GREETING, message -> SMALL, (node, message) -> Future.succeededFuture(message));
 
+  /** A batch may get several responses. So only an exchange carries it, and {@link Dispatcher} calls the node. */
+  public static final RaftCall<CommandBatch, CommandBatchResponse> COMMAND_BATCH = new RaftCall<>("",
+    WireMessageType.COMMAND_BATCH, WireMessageType.COMMAND_BATCH_RESPONSE,
+    message -> SMALL + message.commands().stream().mapToInt(command -> Integer.BYTES + command.length()).sum(),
+    (node, message) -> Future.failedFuture(new MalformedMessageException("only an exchange can carry a batch")));
+
   public static final List<RaftCall<?, ?>> ALL = List.of(APPEND_ENTRIES, REQUEST_VOTE, COMMAND, JOIN, INSTALL_SNAPSHOT);
 
   /** The type of the request in a message. */
@@ -66,6 +74,9 @@ public record RaftCall<Q, A>(String path, WireMessageType<Q> request, WireMessag
     }
     if (kind == PULSE.request) {
       return PULSE;
+    }
+    if (kind == COMMAND_BATCH.request) {
+      return COMMAND_BATCH;
     }
     throw new MalformedMessageException(kind + " is not a request");
   }

@@ -10,6 +10,7 @@ import io.rafty.vertx.http.wire.WireFailure;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -18,6 +19,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.ext.web.RoutingContext;
+import java.util.Optional;
 
 /**
  * The server's end of one exchange. It reads frames, answers them in the order in which the node completes them, and
@@ -231,35 +233,57 @@ public final class ServerExchange {
     }
   }
 
+  /**
+   * Sends a response to a batch that is not its last. If there is no memory for that response, it is left out, which
+   * the receiver notices at the last response.
+   */
+  void answerInPart(long id, CommandBatchResponse part) {
+    if (!over) {
+      appendIfRoom(WireMessageType.COMMAND_BATCH_RESPONSE, id, part);
+      scheduleFlush();
+    }
+  }
+
   private <A> void append(WireMessageType<A> kind, long id, A answer, Throwable failure) {
-    ensureBuffer();
     if (failure != null) {
-      Frames.append(out, version, id, WireMessageType.FAILURE, WireFailure.of(failure));
+      appendFailure(id, failure);
       return;
     }
+    // without its answer, the receiver does not know whether its request was carried out
+    Optional<RuntimeException> dropped = appendIfRoom(kind, id, answer);
+    if (dropped.isPresent() && client) {
+      refuse(dropped.get());
+    } else if (dropped.isPresent()) {
+      appendFailure(id, dropped.get());
+    }
+  }
+
+  private void appendFailure(long id, Throwable failure) {
+    ensureBuffer();
+    Frames.append(out, version, id, WireMessageType.FAILURE, WireFailure.of(failure));
+  }
+
+  /** Appends an answer, or returns the reason why it is dropped. */
+  private <A> Optional<RuntimeException> appendIfRoom(WireMessageType<A> kind, long id, A answer) {
+    ensureBuffer();
     int start = out.length();
     // with many bytes waiting, an answer is written apart: removing it again would copy them all
     Buffer written = start > LARGE ? Buffer.buffer() : out;
     int size = Frames.append(written, version, id, kind, answer);
+    int small = MemoryLimit.SMALL_ANSWER * (answer instanceof CommandBatchResponse part ? part.outcomes().size() : 1);
     // there are few servers, but any number of clients
-    int counted = client ? Frames.LENGTH_BYTES + Frames.ID_BYTES + size : size > MemoryLimit.SMALL_ANSWER ? size : 0;
+    int counted = client ? Frames.LENGTH_BYTES + Frames.ID_BYTES + size : size > small ? size : 0;
     String why = size > limits.answer() ? "but servers accept only " + limits.answer()
       : counted > 0 && !unread.add(counted) ? "and unread responses have reached their memory limit" : "";
     if (!why.isEmpty()) {
-      // the receiver does not know whether its request was carried out
       out = written == out ? out.getBuffer(0, start) : out;
-      RuntimeException dropped = new IllegalStateException("the response has " + size + " bytes, " + why);
-      if (client) {
-        refuse(dropped);
-      } else {
-        Frames.append(out, version, id, WireMessageType.FAILURE, WireFailure.of(dropped));
-      }
-      return;
+      return Optional.of(new IllegalStateException("the response has " + size + " bytes, " + why));
     }
     unreadBytes += counted;
     if (written != out) {
       out.appendBuffer(written);
     }
+    return Optional.empty();
   }
 
   /** Creates the buffer only when there is an answer: thousands of idle connections may have had a large one. */
@@ -325,8 +349,7 @@ public final class ServerExchange {
 
   /** Ends the exchange with a reason. After a malformed frame, the beginning of the next one is unknown. */
   private void refuse(RuntimeException why) {
-    ensureBuffer();
-    Frames.append(out, version, Frames.FAREWELL, WireMessageType.FAILURE, WireFailure.of(why));
+    appendFailure(Frames.FAREWELL, why);
     end(true);
   }
 

@@ -60,6 +60,11 @@ public final class Link implements ReconnectingStream.Listener {
     return dialer.address();
   }
 
+  /** True if the server has agreed to batches of commands on the main stream. May be called from any thread. */
+  public boolean readsCommandBatches() {
+    return main.readsCommandBatches();
+  }
+
   public <Q, A> Future<A> call(PendingCall<Q, A> pending) {
     if (isOnContext()) {
       route(pending);

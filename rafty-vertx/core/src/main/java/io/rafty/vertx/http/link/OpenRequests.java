@@ -37,17 +37,17 @@ final class OpenRequests {
     this.limits = limits;
   }
 
-  /** True if there is no room for this request. */
+  /** True if there is no room for this request. A batch needs room for its first command. */
   boolean full(PendingCall<?, ?> call) {
     boolean shared = isShared(call);
     Load own = shared ? groups.getOrDefault(call.group(), NOTHING) : NOTHING;
-    boolean forwarded = call.call() == RaftCall.COMMAND && (!shared || own.calls > 0);
+    boolean forwarded = call.isForwarded() && (!shared || own.calls > 0);
     boolean command = forwarded && PendingRequestOrdering.isCommand(call);
     // operators and read indexes may use half of the room for heartbeats
     int calls = command ? limits.commands() : limits.calls() - (forwarded ? limits.reserved() / 2 : 0);
     long bytes = command ? limits.commandBytes() : limits.bytes();
     return all.calls + own.calls >= calls
-      || call.weight() > LIGHT && all.bytes + own.bytes + counted(call) > bytes;
+      || call.weight() > LIGHT * call.count() && all.bytes + own.bytes + counted(call) > bytes;
   }
 
   /** A group may allow a message that is larger than the room of its server, and must be able to send it. */
@@ -56,17 +56,17 @@ final class OpenRequests {
   }
 
   void begin(PendingCall<?, ?> call) {
-    all.add(1, counted(call));
+    all.add(call.count(), counted(call));
     if (isShared(call)) {
-      groups.computeIfAbsent(call.group(), first -> new Load()).add(1, counted(call));
+      groups.computeIfAbsent(call.group(), first -> new Load()).add(call.count(), counted(call));
     }
   }
 
   void end(PendingCall<?, ?> call) {
-    all.add(-1, -counted(call));
+    all.add(-call.count(), -counted(call));
     if (isShared(call)) {
       groups.computeIfPresent(call.group(), (group, load) -> {
-        load.add(-1, -counted(call));
+        load.add(-call.count(), -counted(call));
         return load.calls == 0 ? null : load;
       });
     }

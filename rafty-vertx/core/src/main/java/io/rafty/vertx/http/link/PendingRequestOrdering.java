@@ -2,6 +2,7 @@ package io.rafty.vertx.http.link;
 
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.CommandBatch;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
 import java.util.HashMap;
@@ -69,7 +70,8 @@ public final class PendingRequestOrdering {
   }
 
   static boolean isCommand(PendingCall<?, ?> call) {
-    return call.request() instanceof CommandRequest request && request.kind() == CommandRequest.Kind.COMMAND;
+    return call.request() instanceof CommandBatch
+      || (call.request() instanceof CommandRequest request && request.kind() == CommandRequest.Kind.COMMAND);
   }
 
   private static boolean isData(PendingCall<?, ?> call) {

@@ -4,6 +4,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.http.exchange.ClientExchange;
 import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.message.JoinResponse;
@@ -84,6 +85,8 @@ final class ReconnectingStream implements ClientExchange.Owner {
   /** Replaces the current exchange once the server has accepted it. */
   private @Nullable ClientExchange next;
   private Server server = Server.UNKNOWN;
+  /** The only state that other threads read. */
+  private volatile boolean readsCommandBatches;
   private int assumedBytesPerMilli = SLOW_LINK_BYTES_PER_MILLI;
   private String lastFailure = "";
   private boolean refused;
@@ -138,6 +141,16 @@ final class ReconnectingStream implements ClientExchange.Owner {
     current = exchange;
     next = null;
     server = Server.UNKNOWN;
+    noteVersion();
+  }
+
+  private void noteVersion() {
+    readsCommandBatches = current != null && current.readsCommandBatches();
+  }
+
+  /** True if the current exchange can carry batches of commands. May be called from any thread. */
+  boolean readsCommandBatches() {
+    return readsCommandBatches;
   }
 
   /**
@@ -290,6 +303,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
       use(exchange);
       endIfAnswered(replaced);
     }
+    noteVersion();
     listener.opened();
   }
 
@@ -331,7 +345,8 @@ final class ReconnectingStream implements ClientExchange.Owner {
 
   /** True if the response is not from the intended server; a command may have been forwarded in a loop. */
   private static boolean isMisrouted(Future<?> answer) {
-    return (answer.result() instanceof CommandResponse response && response.reason() == Reason.TOO_MANY_HOPS)
+    Object result = answer.result() instanceof CommandBatchResponse last ? last.outcomes().getLast() : answer.result();
+    return (result instanceof CommandResponse response && response.reason() == Reason.TOO_MANY_HOPS)
       || (answer.cause() instanceof RejectedException rejected
       && (rejected.reason() == Reason.WRONG_SERVER || rejected.reason() == Reason.FOREIGN_CLUSTER));
   }

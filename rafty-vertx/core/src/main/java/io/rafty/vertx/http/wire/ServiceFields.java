@@ -4,6 +4,8 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.JoinRequest;
@@ -55,6 +57,28 @@ final class ServiceFields {
   static CommandResponse commandResponse(WireReader in) {
     return new CommandResponse(in.choice("outcome", OUTCOMES), in.bytes("result"),
       in.choice("reason", WireFailure.REASONS), in.text("message"), in.text("leaderId"));
+  }
+
+  static void write(WireWriter out, CommandBatch message) {
+    out.text(message.clusterId());
+    out.list(message.commands(), WireWriter::bytes);
+    out.count(message.hops());
+  }
+
+  static CommandBatch commandBatch(WireReader in) {
+    return new CommandBatch(in.text("clusterId"), in.list("commands", MIN_TEXT_BYTES, each -> each.bytes("command")),
+      in.count("hops"));
+  }
+
+  static void write(WireWriter out, CommandBatchResponse message) {
+    out.count(message.first());
+    out.list(message.outcomes(), ServiceFields::write);
+    out.flag(message.last());
+  }
+
+  static CommandBatchResponse commandBatchResponse(WireReader in) {
+    return new CommandBatchResponse(in.count("first"),
+      in.list("outcomes", 3 * MIN_TEXT_BYTES, ServiceFields::commandResponse), in.flag("last"));
   }
 
   static void write(WireWriter out, JoinRequest message) {

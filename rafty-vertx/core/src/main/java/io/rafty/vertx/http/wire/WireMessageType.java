@@ -3,6 +3,8 @@ package io.rafty.vertx.http.wire;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.InstallSnapshot;
@@ -66,9 +68,16 @@ public final class WireMessageType<T> {
   public static final WireMessageType<RouteAnswer> ROUTE_ANSWER =
     new WireMessageType<>(15, "RouteAnswer", ServiceFields::write, ServiceFields::routeAnswer);
 
+  /** A batch and its responses exist from {@link WireVersion#BATCHES} on. */
+  public static final WireMessageType<CommandBatch> COMMAND_BATCH =
+    new WireMessageType<>(16, "CommandBatch", ServiceFields::write, ServiceFields::commandBatch);
+  public static final WireMessageType<CommandBatchResponse> COMMAND_BATCH_RESPONSE =
+    new WireMessageType<>(17, "CommandBatchResponse", ServiceFields::write, ServiceFields::commandBatchResponse);
+
   public static final List<WireMessageType<?>> ALL = List.of(APPEND_ENTRIES, APPEND_ENTRIES_RESPONSE, REQUEST_VOTE,
     REQUEST_VOTE_RESPONSE, COMMAND_REQUEST, COMMAND_RESPONSE, JOIN_REQUEST, JOIN_RESPONSE, FAILURE,
-    INSTALL_SNAPSHOT, INSTALL_SNAPSHOT_RESPONSE, ADDRESSED, GREETING, ROUTE_REQUEST, ROUTE_ANSWER);
+    INSTALL_SNAPSHOT, INSTALL_SNAPSHOT_RESPONSE, ADDRESSED, GREETING, ROUTE_REQUEST, ROUTE_ANSWER, COMMAND_BATCH,
+    COMMAND_BATCH_RESPONSE);
 
   private final int code;
   private final String name;

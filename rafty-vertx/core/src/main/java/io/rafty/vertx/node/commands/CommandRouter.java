@@ -6,6 +6,8 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.memory.HeapShare;
 import io.rafty.vertx.message.ClientCommand;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.ApplyStopwatch;
@@ -26,6 +28,7 @@ import io.rafty.vertx.session.MigratedCommand;
 import io.rafty.vertx.session.SessionMachine;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -53,6 +56,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   private final RequestLimits limits;
   private final PendingReplies replies;
   private final Peers peers;
+  private final CommandForwarder forwarder;
   private final LogBacklog logBacklog;
   private final CommandSequencer sequencer;
   private final CommandBatcher batcher;
@@ -85,6 +89,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     this.limits = limits;
     this.replies = replies;
     this.peers = peers;
+    this.forwarder = new CommandForwarder(context, peers);
     this.proposals =
       new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
     this.logBacklog = new LogBacklog(options, stopwatch);
@@ -166,33 +171,59 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     Promise<Buffer> outcome = context.env().promise();
     Buffer body = request.body();
     long now = context.now();
-    long deadline = limits.deadline(now);
     if (request.kind() == Kind.COMMAND) {
-      Envelope envelope = Envelope.read(body).orElseThrow(() -> new RejectedException(Reason.MALFORMED,
-        "a forwarded command cannot be read: run the same version on all servers of the cluster", core.leaderId()));
-      admitForwarded(now, envelope, body);
-      gather(now, deadline, envelope, request.hops(),
+      forwardedCommand(now, body, request.hops(),
         (answer, failure) -> outcome.complete(failure == null ? answer.toBuffer() : null, failure));
-    } else {
-      limits.admit(request.kind() == Kind.READ_INDEX ? Priority.READ_INDEX : Priority.OPERATOR, body);
-      handleOperation(now, request.kind(), body, request.hops(), outcome);
+      return outcome.future();
     }
+    limits.admit(request.kind() == Kind.READ_INDEX ? Priority.READ_INDEX : Priority.OPERATOR, body);
+    handleOperation(now, request.kind(), body, request.hops(), outcome);
     int readIndex = request.kind() == Kind.READ_INDEX ? 1 : 0;
-    Load load = request.kind() == Kind.COMMAND ? Load.COMMAND : Load.OTHER;
-    limits.enter(now, load, body);
+    limits.enter(now, Load.OTHER, body);
     limits.countReadIndexes(readIndex);
     return outcome.future().onComplete(over -> {
-      limits.leave(load, body, deadline, over.cause());
+      limits.leave(Load.OTHER, body, limits.deadline(now), over.cause());
       limits.countReadIndexes(-readIndex);
     });
   }
 
-  private void admitForwarded(long now, Envelope envelope, Buffer body) {
+  /** Handles the commands that another server has forwarded together. Each is admitted or rejected by itself. */
+  public void forwarded(CommandBatch commands, Handler<CommandBatchResponse> responses) {
+    long now = context.now();
+    BatchResponder responder = new BatchResponder(context.env(), commands.commands().size(), responses);
+    for (int i = 0; i < commands.commands().size(); i++) {
+      int position = i;
+      forwardedCommand(now, commands.commands().get(position), commands.hops(),
+        (answer, failure) -> responder.respond(position, answer, failure));
+    }
+  }
+
+  /** Does not throw: {@code handler} receives rejections, too. */
+  private void forwardedCommand(long now, Buffer body, int hops, Completable<Answer> handler) {
+    Envelope envelope;
+    try {
+      envelope = admitForwarded(now, body);
+    } catch (RejectedException rejection) {
+      handler.fail(rejection);
+      return;
+    }
+    long deadline = limits.deadline(now);
+    limits.enter(now, Load.COMMAND, body);
+    gather(now, deadline, envelope, hops, (answer, failure) -> {
+      limits.leave(Load.COMMAND, body, deadline, failure);
+      handler.complete(answer, failure);
+    });
+  }
+
+  private Envelope admitForwarded(long now, Buffer body) {
+    Envelope envelope = Envelope.read(body).orElseThrow(() -> new RejectedException(Reason.MALFORMED,
+      "a forwarded command cannot be read: run the same version on all servers of the cluster", core.leaderId()));
     if (!context.machines().canApply(envelope.machine()) && !MigratedCommand.isOnlyTime(envelope)) {
       throw unknownMachine(envelope.machine());
     }
     try {
       limits.admit(envelope, body);
+      return envelope;
     } catch (RejectedException rejection) {
       sequencer.rejected(now, envelope, rejection);
       throw rejection;
@@ -215,7 +246,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
    */
   private void gather(long now, long deadline, Envelope command, int hops, Completable<Answer> handler) {
     if (!core.isLeader() && batcher.size() == 0 && queue.size() == 0) {
-      forward(command, hops, handler);
+      forwarder.forward(command, hops, handler);
       return;
     }
     sequencer.arrive(now, new CommandBatcher.Command(command, hops, deadline, handler));
@@ -244,21 +275,14 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     }
   }
 
-  private void forward(Envelope command, int hops, Completable<Answer> handler) {
-    try {
-      peers.forward(Kind.COMMAND, command.toBuffer(), hops).map(Answer::read).onComplete(handler);
-    } catch (RejectedException e) {
-      handler.fail(e);
-    }
-  }
-
   /**
    * Forwards the commands of a former leader. Commands beyond the limit of the {@link ForwardingWindow} are rejected,
    * and their senders retry them.
    */
   private void forwardAll(List<CommandBatcher.Command> commands) {
     int forwarded = Math.min(commands.size(), ForwardingWindow.capacity(options));
-    commands.subList(0, forwarded).forEach(command -> forward(command.envelope(), command.hops(), command.handler()));
+    commands.subList(0, forwarded)
+      .forEach(command -> forwarder.forward(command.envelope(), command.hops(), command.handler()));
     if (forwarded < commands.size()) {
       RejectedException rejection = new RejectedException(Reason.NO_LEADER, "server '" + options.getNodeId()
         + "' is no longer the leader: retry a little later");
@@ -326,6 +350,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     if (kind == Kind.TRANSFER) {
       // append the batched commands first, because a leader accepts no commands during a leadership transfer
       release(now);
+      forwarder.send();
       context.wake();
     }
     try {
@@ -377,9 +402,9 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     return !core.isLeader() && limits.open() > 0;
   }
 
-  /** The number of commands that are early, batched, queued, or waiting in the log. */
+  /** The number of commands that are early, batched, queued, waiting in the log, or about to be forwarded. */
   public int open() {
-    return sequencer.size() + batcher.size() + queue.size() + proposals.size();
+    return sequencer.size() + batcher.size() + queue.size() + proposals.size() + forwarder.size();
   }
 
   /** The commands that wait for their entries to be applied. */
@@ -406,6 +431,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
         batcher.busy(core.uncommittedBytes() > 0);
       }
     }
+    forwarder.send();
   }
 
   @Override
@@ -419,6 +445,9 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     if (batcher.size() > 0) {
       // commands may have arrived during this turn, or the turn may have changed the role of this server
       wakeWhenDue(context.now());
+    }
+    if (forwarder.size() > 0) {
+      context.wakeForEntries();
     }
     wakeIfQueueIsDue();
     boolean hasLeader = !core.leaderId().isEmpty();
@@ -446,6 +475,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
 
   @Override
   public void abandon(String why) {
+    forwarder.abandon(why);
     allTables().forEach(table -> table.abandon(why));
     sequencer.abandon(why);
     batcher.busy(false);

@@ -7,6 +7,8 @@ import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.ClientCommand;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.InstallSnapshot;
@@ -20,6 +22,7 @@ import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -56,6 +59,16 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
         : loop.commands().forwarded(request);
     });
     return answer.map(CommandResponse::result).otherwise(CommandResponse::failure);
+  }
+
+  @Override
+  public Future<Void> commands(CommandBatch batch, Handler<CommandBatchResponse> responses) {
+    return inbox.callForPeer(() -> {
+      NodeLoop loop = node.loop();
+      loop.refuseForeign(batch.clusterId());
+      loop.commands().forwarded(batch, responses);
+      return Future.succeededFuture();
+    });
   }
 
   /** A node that restarts for a repair tells its application that it runs, but other servers cannot count on it. */

@@ -2,6 +2,7 @@ package io.rafty.vertx.node.peers;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.batching.BatchingPeer;
 import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.NodeContext;
@@ -98,6 +99,12 @@ public final class PeerCache {
         watched.tick(now);
       }
     }
+  }
+
+  /** True if the peer at an address is a {@link BatchingPeer} whose server is known to read batches. */
+  boolean readsBatches(String address) {
+    Connection known = connections.get(address);
+    return known != null && known.peer instanceof BatchingPeer peer && peer.readsBatches();
   }
 
   boolean isClosed(String address) {

@@ -7,10 +7,14 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.batching.BatchingPeer;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.message.JoinRequest;
@@ -26,16 +30,22 @@ import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
+import io.vertx.core.Completable;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Discovers and calls the other servers. Timeouts use the node's own clock, so a peer that never responds costs only a
@@ -273,6 +283,45 @@ public final class Peers implements NodeLoopParticipant {
 
   /** Passes a request on to the leader. Throws if that is not possible. */
   public Future<Buffer> forward(CommandRequest.Kind kind, Buffer body, int hops) {
+    String leader = nextHop(hops);
+    CommandRequest request = new CommandRequest(core.clusterId(), kind, body, hops + 1);
+    Promise<Buffer> outcome = env.promise();
+    Consumer<@Nullable Throwable> ended = countForwarded(leader, 1);
+    outcome.future().onComplete((result, failure) -> ended.accept(failure));
+    callLeader(leader, peer -> peer.command(request), outcome);
+    return outcome.future();
+  }
+
+  /**
+   * Passes commands on to a leader for which {@link #leaderReadsBatches} has just been true. Does not throw: the
+   * handler of each command receives rejections, too.
+   */
+  public void forward(List<Buffer> bodies, int hops, List<Completable<Answer>> handlers) {
+    String leader;
+    try {
+      leader = nextHop(hops);
+    } catch (RejectedException rejection) {
+      handlers.forEach(handler -> handler.fail(rejection));
+      return;
+    }
+    CommandBatch batch = new CommandBatch(core.clusterId(), bodies, hops + 1);
+    ForwardedBatch open = new ForwardedBatch(handlers, countForwarded(leader, bodies.size()));
+    Handler<CommandBatchResponse> responses =
+      part -> context.back(Future.succeededFuture(part), (response, none) -> open.received(response));
+    callLeader(leader, peer -> ((BatchingPeer) peer).commands(batch, responses), (nothing, failure) -> {
+      if (failure != null) {
+        open.failRest(failure);
+      }
+    });
+  }
+
+  /** True if commands may be forwarded in batches. */
+  public boolean leaderReadsBatches() {
+    return peerCache.readsBatches(core.leaderAddress());
+  }
+
+  /** The address of the leader. Throws if a request that has made so many hops cannot be forwarded. */
+  private String nextHop(int hops) {
     String leader = core.leaderAddress();
     if (leader.isEmpty()) {
       throw new RejectedException(Reason.NO_LEADER, "no leader is known at the moment: retry a little later");
@@ -285,36 +334,40 @@ public final class Peers implements NodeLoopParticipant {
       throw new RejectedException(Reason.TOO_MANY_HOPS, "the request was forwarded " + hops
         + " times without reaching the leader: retry a little later", core.leaderId());
     }
-    // the next turn of the node sets the timer for this request's deadline
-    context.wake();
-    return forward(leader, new CommandRequest(core.clusterId(), kind, body, hops + 1));
+    return leader;
   }
 
-  private Future<Buffer> forward(String address, CommandRequest request) {
-    Promise<Buffer> promise = env.promise();
+  /** Counts requests as forwarded. Returns what must be called when each of them ends, with its failure or null. */
+  private Consumer<@Nullable Throwable> countForwarded(String address, int requests) {
     long term = core.term();
-    forwarded = forwarded() + 1;
+    forwarded = forwarded() + requests;
     forwardedInTerm = term;
-    promise.future().onComplete((result, failure) -> {
+    return failure -> {
       forwarded -= term == forwardedInTerm ? 1 : 0;
       if (failure != null) {
         addressCheck.forwardFailed(address, failure);
         suspectLeader();
       }
-    });
-    Calls.Call call = commands.begin(env.now(), () -> promise.fail(new UnknownOutcomeException(
+    };
+  }
+
+  private void callLeader(String address, Function<Peer, Future<CommandResponse>> request,
+                          Completable<Buffer> outcome) {
+    // the next turn of the node sets the timer for this request's deadline
+    context.wake();
+    Calls.Call call = commands.begin(env.now(), () -> outcome.fail(new UnknownOutcomeException(
       "the leader at " + address + " did not respond before the timeout; the request may still take effect")));
-    context.ask(() -> peerCache.at(address, env.now()).command(request), response -> {
+    context.ask(() -> request.apply(peerCache.at(address, env.now())), response -> {
       if (commands.end(call)) {
-        response.toFuture().onComplete(promise::complete, failure -> promise.fail(forCaller(address, failure)));
+        Future<Buffer> result = response.toFuture();
+        outcome.complete(result.result(), result.failed() ? forCaller(address, result.cause()) : null);
       }
     }, failure -> {
       if (commands.end(call)) {
-        promise.fail(new UnknownOutcomeException("the connection to the leader at " + address
+        outcome.fail(new UnknownOutcomeException("the connection to the leader at " + address
           + " failed; the request may still take effect: " + Failures.message(failure)));
       }
     });
-    return promise.future();
   }
 
   /**

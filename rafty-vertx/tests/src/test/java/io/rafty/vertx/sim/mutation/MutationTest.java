@@ -24,7 +24,7 @@ class MutationTest {
       PlacementMutations.all(), ServiceMutations.all(),
       FieldRunMutations.all(), TransportMutations.all(), AdviceMutations.all(), LoadMutations.all(),
       FloodMutations.all(), IndexMutations.all(), DivergenceMutations.all(), KeyMutations.all(),
-      HiddenWriteMutations.all(), RestoreMutations.all(), RequestMutations.all())
+      HiddenWriteMutations.all(), RestoreMutations.all(), RequestMutations.all(), BatchMutations.all())
       .flatMap(List::stream).toList());
 
   @Test

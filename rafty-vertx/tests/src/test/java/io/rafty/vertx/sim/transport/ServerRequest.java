@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim.transport;
 
+import io.rafty.vertx.http.wire.WireVersion;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
@@ -103,6 +104,9 @@ final class ServerRequest implements Socket.User {
   public void received(Part part) {
     if (part instanceof Part.Head head) {
       headers = head.headers();
+      if (process.host().hasOldRelease()) {
+        headers.set(WireVersion.HEADER, Integer.toString(WireVersion.BATCHES - 1));
+      }
       RoutingContext context = Facade.of(RoutingContext.class, this, meter);
       process.handle(() -> process.routes().at(head.path()).handle(context));
     } else if (part instanceof Part.Data data) {

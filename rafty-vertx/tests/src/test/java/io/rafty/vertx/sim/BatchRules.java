@@ -1,0 +1,73 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.http.exchange.MemoryLimit;
+import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchResponse;
+import io.rafty.vertx.message.CommandResponse;
+import io.rafty.vertx.session.Envelope;
+import java.util.BitSet;
+import java.util.List;
+
+/** Checks one batch of forwarded commands, and the responses that a node gives to it. */
+public final class BatchRules {
+
+  /**
+   * The name of an invariant: only a server that reads batches gets one, and it has commands of one state machine that
+   * are not urgent. Each command gets one outcome, and a large result shares its response with no other.
+   */
+  public static final String NAME = "well-formed batches";
+
+  /** Events for the {@link Coverage}. */
+  static final String BATCHES = "batches of commands forwarded";
+  static final String PARTIAL_RESPONSES = "responses to a part of a batch";
+  static final String SHARED_RESPONSES = "responses with several outcomes";
+  static final String REJECTIONS = "commands of a batch rejected";
+
+  /** No larger command is urgent, whatever its state machine says. */
+  private static final int URGENT_BYTES = 1024;
+
+  private final SimServer server;
+  private final CommandBatch batch;
+  private final BitSet answered = new BitSet();
+
+  BatchRules(SimServer server, CommandBatch batch) {
+    this.server = server;
+    this.batch = batch;
+  }
+
+  void checkRequest(SimServer from, boolean toOldRelease) {
+    server.cluster().coverage().count(BATCHES);
+    List<Envelope> commands = batch.commands().stream().map(body -> Envelope.read(body).orElseThrow()).toList();
+    require(!toOldRelease, "has gone to a release that cannot read it");
+    require(commands.stream().map(Envelope::machine).distinct().count() == 1, "is for several state machines");
+    require(commands.stream().noneMatch(each -> each.machine().isEmpty() && each.command().length() <= URGENT_BYTES
+      && from.machine().isUrgent(each.command())), "has an urgent command");
+  }
+
+  void checkResponse(CommandBatchResponse response) {
+    List<CommandResponse> outcomes = response.outcomes();
+    int end = response.first() + outcomes.size();
+    require(end <= batch.commands().size() && answered.get(response.first(), end).isEmpty(),
+      "has an outcome too many");
+    answered.set(response.first(), end);
+    require(response.last() == (answered.cardinality() == batch.commands().size()), "has the wrong last response");
+    require(outcomes.size() == 1
+      || outcomes.stream().allMatch(outcome -> outcome.result().length() < MemoryLimit.SMALL_ANSWER),
+      "has a large result in a shared response");
+    if (outcomes.size() > 1) {
+      server.cluster().coverage().count(SHARED_RESPONSES);
+    }
+    if (!response.last()) {
+      server.cluster().coverage().count(PARTIAL_RESPONSES);
+    }
+    if (outcomes.getFirst().outcome() == CommandResponse.Outcome.REJECTED) {
+      server.cluster().coverage().count(REJECTIONS);
+    }
+  }
+
+  private void require(boolean condition, String otherwise) {
+    if (!condition) {
+      throw new Violation(NAME, "a batch of " + batch.commands().size() + " for " + server.id() + " " + otherwise);
+    }
+  }
+}
