@@ -83,6 +83,16 @@ class JointConsensusTest {
     assertEquals(after, cluster.await(leader.node().changeMembers(replacing(old))), "a repeated change succeeds");
   }
 
+  /** A later leader may already have removed that member. */
+  @Test
+  void aLeaderThatIsCutOffDoesNotConfirmThatAServerIsAMember() {
+    SimServer leader = startedLeader(FIVE);
+    String member = followers().getFirst();
+    cluster.isolate(leader.id());
+
+    refusal(leader.node().changeMembers(MembershipChange.NONE.adding(member, member)));
+  }
+
   @Test
   void theLeaderAndTwoOthersAreReplacedThroughAFollower() {
     SimServer leader = startedLeader(FIVE);

@@ -32,6 +32,11 @@ final class Reconfiguration {
     private Optional<RejectedException> refusal = Optional.empty();
     /** The index of the entry with which the change takes effect; 0 if there is none yet. */
     private long entry;
+    /**
+     * If the members are already as requested, the index of an empty entry; otherwise 0. Its commit shows that no later
+     * leader had changed the members.
+     */
+    private long confirmation;
 
     private Plan(long call, MembershipChange change, long term, long deadline) {
       this.call = call;
@@ -69,7 +74,9 @@ final class Reconfiguration {
     checkMembers(change, leader);
     checkAddresses(change, leader);
     rules.check(target(change, leader), change.force(), change.add().keySet(), leader);
-    plan = Optional.of(new Plan(call, change, replica.term(), replica.operationDeadline()));
+    Plan begun = new Plan(call, change, replica.term(), replica.operationDeadline());
+    begun.confirmation = achieved(change) ? leader.appendNoOp() : 0;
+    plan = Optional.of(begun);
     rules.endRollCall();
   }
 
@@ -120,14 +127,15 @@ final class Reconfiguration {
       .ifPresent(leader -> rules.change(leader, replica.configuration().afterJoint()));
     plan.ifPresent(pending -> {
       boolean leads = leadership.isPresent() && replica.term() == pending.term;
-      if (pending.refusal.isEmpty() && achieved(pending.change)) {
+      boolean confirmed = pending.confirmation == 0 || (leads && pending.confirmation <= replica.commitIndex());
+      if (pending.refusal.isEmpty() && confirmed && achieved(pending.change)) {
         over(new Ready.OperationReply(pending.call, replica.configuration().toBuffer()));
       } else if (replaced(pending) || pending.entry == 0 && !leads) {
         over(new Ready.Refusal(pending.call, new RejectedException(Reason.NOT_LEADER,
           "the change was not made, because leadership was lost: try again", replica.leaderId())));
       } else if (pending.refusal.isPresent() || replica.now() >= pending.deadline) {
         giveUp(pending, leadership);
-      } else if (pending.entry == 0 && !leadership.get().changePending()) {
+      } else if (pending.entry == 0 && confirmed && !leadership.get().changePending()) {
         prepare(pending, leadership.get());
       }
     });

@@ -204,10 +204,11 @@ class ReconfigurationTest {
   }
 
   @Test
-  void aChangeWithoutEffectIsDoneAtOnce() {
+  void aChangeWithoutEffectIsDoneOnceAMajorityConfirmsTheLeader() {
     long call = change(MembershipChange.NONE.adding("b", "at-b").removing("x"));
+    leader.followedBy("b");
     assertEquals(new Ready.OperationReply(call, members().toBuffer()), leader.reply(call));
-    assertEquals(2, leader.core().state().lastIndex(), "without an entry");
+    assertEquals(3, leader.core().state().lastIndex(), "with one empty entry");
   }
 
   @Test
