@@ -22,7 +22,7 @@ import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * A member of Aeron Cluster at the fastest settings that trials on two cores have found; the manual has the reasons.
+ * A member of Aeron Cluster at the fastest settings that trials on two cores have found; README.md has the reasons.
  *
  * <p>Aeron's agents poll, and expect a core each. Here the service's thread runs all agents, once the first session is
  * open. Such a member cannot take part in another election, because its agents would wait for each other.
