@@ -9,7 +9,8 @@ import java.util.Map;
 /**
  * Counts the open requests to one server, for each group that shares the connection. A group may use at most half of
  * the capacity that the other groups leave free. One unresponsive group therefore cannot block the others. If several
- * do so together, each other group can still send one command, in the room that is reserved for heartbeats.
+ * do so together, each other group can still send one command, in the room that is reserved for heartbeats. It can
+ * send one batch instead, as long as half of that room is free.
  */
 final class OpenRequests {
 
@@ -41,9 +42,10 @@ final class OpenRequests {
   boolean full(PendingCall<?, ?> call) {
     boolean shared = isShared(call);
     Load own = shared ? groups.getOrDefault(call.group(), NOTHING) : NOTHING;
-    boolean forwarded = call.isForwarded() && (!shared || own.calls > 0);
-    boolean command = forwarded && PendingRequestOrdering.isCommand(call);
-    // operators and read indexes may use half of the room for heartbeats
+    boolean firstOfGroup = shared && own.calls == 0;
+    boolean forwarded = call.isForwarded() && (!firstOfGroup || call.count() > 1);
+    boolean command = forwarded && !firstOfGroup && PendingRequestOrdering.isCommand(call);
+    // operators, read indexes and the first batch of a group may use half of the room for heartbeats
     int calls = command ? limits.commands() : limits.calls() - (forwarded ? limits.reserved() / 2 : 0);
     long bytes = command ? limits.commandBytes() : limits.bytes();
     return all.calls + own.calls >= calls
