@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Internals;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftGroups;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.node.peers.Peers;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -129,6 +132,32 @@ class GroupsTest {
     await(world.deploying(left, "a"));
     until("it has caught up", () -> world.states("a").size() == SERVERS
       && world.states("a").stream().map(NodeState::lastApplied).distinct().count() == 1);
+  }
+
+  @Test
+  void theCommandsThatGroupsForwardInBatchesKeepTheirOrderAndTheirResults() {
+    List<String> groups = List.of("a", "b");
+    world.deploy(groups.toArray(String[]::new));
+    // several batches, in which large results have responses of their own
+    List<String> commands = IntStream.range(0, 300).mapToObj(i -> i + "x".repeat(i % 7 == 0 ? 2_000 : 0)).toList();
+
+    List<Future<List<Buffer>>> results = groups.stream().map(group -> forwardInOneTask(group, commands)).toList();
+
+    for (String group : groups) {
+      assertEquals(IntStream.range(0, commands.size())
+        .mapToObj(i -> commands.get(i) + " is number " + (i + 2) + " of " + group).toList(),
+        await(results.get(groups.indexOf(group))).stream().map(Buffer::toString).toList());
+    }
+  }
+
+  /** Begins with a single command, which opens the follower's stream, and ends on the follower's context. */
+  private Future<List<Buffer>> forwardInOneTask(String group, List<String> commands) {
+    RaftNode follower = world.node((world.leader(group) + 1) % SERVERS, group).orElseThrow();
+    return follower.request(Buffer.buffer("first")).compose(first -> {
+      assertTrue(Internals.get(follower, "loop.peers") instanceof Peers peers
+        && (peers.leaderReadsBatches() || follower.state().isLeader()));
+      return Future.all(commands.stream().map(command -> follower.request(Buffer.buffer(command))).toList());
+    }).map(all -> all.list());
   }
 
   private List<Long> terms(String... groups) {
