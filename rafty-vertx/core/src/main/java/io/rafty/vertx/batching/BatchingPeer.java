@@ -1,7 +1,7 @@
 package io.rafty.vertx.batching;
 
 import io.rafty.vertx.builtin.BuiltInMarker;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandResponse;
 import io.vertx.core.Future;
@@ -20,5 +20,5 @@ public interface BatchingPeer extends BuiltInMarker {
    * @return a rejection of the whole batch, or else an empty result after the last response. Fails if the outcomes of
    *     the remaining commands are unknown
    */
-  Future<CommandResponse> commands(CommandBatch batch, Handler<CommandBatchResponse> responses);
+  Future<CommandResponse> commands(CommandBatchRequest batch, Handler<CommandBatchResponse> responses);
 }

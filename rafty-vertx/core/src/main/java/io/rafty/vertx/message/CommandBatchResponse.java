@@ -3,8 +3,8 @@ package io.rafty.vertx.message;
 import java.util.List;
 
 /**
- * The outcomes of consecutive commands of a {@link CommandBatch}. A batch may get several responses, so that no command
- * waits for another one.
+ * The outcomes of consecutive commands of a {@link CommandBatchRequest}. A batch may get several responses, so that no
+ * command waits for another one.
  *
  * @param first    the position of the first of these commands in the batch, from 0
  * @param outcomes one outcome for each command

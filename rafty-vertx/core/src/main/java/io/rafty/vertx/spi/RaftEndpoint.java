@@ -2,7 +2,7 @@ package io.rafty.vertx.spi;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.message.ClientCommand;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.ScopedCommand;
 import io.vertx.core.Future;
@@ -22,7 +22,7 @@ public interface RaftEndpoint extends RaftRequests {
    * @return completes when the commands have begun. Fails with {@link io.rafty.vertx.RejectedException} only if none of
    *     them has begun
    */
-  Future<Void> commands(CommandBatch batch, Handler<CommandBatchResponse> responses);
+  Future<Void> commands(CommandBatchRequest batch, Handler<CommandBatchResponse> responses);
 
   /**
    * Applies a command of a client that finds the leader itself.

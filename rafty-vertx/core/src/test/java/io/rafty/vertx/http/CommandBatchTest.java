@@ -16,7 +16,7 @@ import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandResponse;
 import io.vertx.core.Future;
@@ -41,8 +41,8 @@ class CommandBatchTest {
     world.close();
   }
 
-  private static CommandBatch batch(int commands) {
-    return new CommandBatch("c1", Collections.nCopies(commands, Buffer.buffer("command")), 1);
+  private static CommandBatchRequest batch(int commands) {
+    return new CommandBatchRequest("c1", Collections.nCopies(commands, Buffer.buffer("command")), 1);
   }
 
   private static CommandBatchResponse results(int first, int count, int bytes, boolean last) {
@@ -142,7 +142,7 @@ class CommandBatchTest {
 
   @Test
   void aBatchWithoutCommandsOrWithTooManyIsMalformed() {
-    for (int commands : new int[] {0, CommandBatch.MAX_COMMANDS + 1}) {
+    for (int commands : new int[] {0, CommandBatchRequest.MAX_COMMANDS + 1}) {
       Buffer message = Buffer.buffer(new byte[] {3, 16}).appendInt(0).appendInt(commands)
         .appendBytes(new byte[Integer.BYTES * commands]).appendInt(1);
 
@@ -152,21 +152,21 @@ class CommandBatchTest {
 
   @Test
   void eachCommandOfABatchCountsForTheLimitOfTheConnection() {
-    world.options.setMaxPendingRequests(CommandBatch.MAX_COMMANDS);
-    int room = WireLimits.of(world.options).commands() / CommandBatch.MAX_COMMANDS;
+    world.options.setMaxPendingRequests(CommandBatchRequest.MAX_COMMANDS);
+    int room = WireLimits.of(world.options).commands() / CommandBatchRequest.MAX_COMMANDS;
     List<Handler<CommandBatchResponse>> open = new CopyOnWriteArrayList<>();
     node.onBatch = (batch, responses) -> Future.succeededFuture(open.add(responses)).mapEmpty();
     HttpPeer peer = connected(world.router(node));
-    Future<?> first = peer.commands(batch(CommandBatch.MAX_COMMANDS), received::add);
+    Future<?> first = peer.commands(batch(CommandBatchRequest.MAX_COMMANDS), received::add);
     for (int i = 1; i < room; i++) {
-      peer.commands(batch(CommandBatch.MAX_COMMANDS), received::add);
+      peer.commands(batch(CommandBatchRequest.MAX_COMMANDS), received::add);
     }
 
     assertEquals(Reason.OVERLOADED, await(peer.commands(batch(2), received::add)).reason());
     assertTrue(await(peer.requestVote(HttpWorld.vote(2))).voteGranted());
 
     until("the batches have arrived", () -> open.size() == room);
-    open.getFirst().handle(results(0, CommandBatch.MAX_COMMANDS, 1, true));
+    open.getFirst().handle(results(0, CommandBatchRequest.MAX_COMMANDS, 1, true));
     await(first);
     assertEquals("single", await(peer.command(HttpWorld.command("single"))).result().toString());
   }

@@ -19,7 +19,7 @@ import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.RequestVoteResponse;
@@ -107,15 +107,15 @@ class GroupRouterTest {
   @Test
   void aBatchReachesItsGroupAndGetsItsResponsesInOrderFromAnotherThread() {
     StubNode stock = new StubNode();
-    List<CommandBatchResponse> sent = IntStream.range(0, CommandBatch.MAX_COMMANDS).mapToObj(position ->
+    List<CommandBatchResponse> sent = IntStream.range(0, CommandBatchRequest.MAX_COMMANDS).mapToObj(position ->
       new CommandBatchResponse(position, List.of(CommandResponse.result(Buffer.buffer("r" + position))),
-        position == CommandBatch.MAX_COMMANDS - 1)).toList();
+        position == CommandBatchRequest.MAX_COMMANDS - 1)).toList();
     stock.onBatch = (batch, responses) -> {
       sent.forEach(responses::handle);
       return Future.succeededFuture();
     };
     mount("stock", stock, ((VertxInternal) world.vertx).createEventLoopContext());
-    CommandBatch batch = new CommandBatch("c1", Collections.nCopies(sent.size(), Buffer.buffer("c")), 1);
+    CommandBatchRequest batch = new CommandBatchRequest("c1", Collections.nCopies(sent.size(), Buffer.buffer("c")), 1);
     List<CommandBatchResponse> received = new CopyOnWriteArrayList<>();
 
     await(((BatchingPeer) peer("stock")).commands(batch, received::add));

@@ -20,7 +20,7 @@ import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
@@ -148,7 +148,7 @@ class WireFormatTest {
   void everyFrameKeepsItsThirdFormat() throws IOException {
     Map<String, Sample<?>> all = samples();
     all.put("CommandBatch", new Sample<>(WireMessageType.COMMAND_BATCH,
-      new CommandBatch("cluster", List.of(Buffer.buffer("one"), Buffer.buffer(), Buffer.buffer("three")), 2)));
+      new CommandBatchRequest("cluster", List.of(Buffer.buffer("one"), Buffer.buffer(), Buffer.buffer("three")), 2)));
     all.put("CommandBatchResponse", new Sample<>(WireMessageType.COMMAND_BATCH_RESPONSE, new CommandBatchResponse(0,
       List.of(CommandResponse.result(Buffer.buffer("result")), CommandResponse.result(Buffer.buffer())), false)));
     all.put("CommandBatchResponse, the last", new Sample<>(WireMessageType.COMMAND_BATCH_RESPONSE,

@@ -6,7 +6,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
@@ -120,8 +120,8 @@ record Lies(Numbers numbers, Buffer state) {
   }
 
   /** Some commands like those of {@link #request}, for that cluster. */
-  CommandBatch batch(AppendEntries heard, String clusterId) {
-    return new CommandBatch(clusterId, Stream.generate(() -> command(heard).body())
+  CommandBatchRequest batch(AppendEntries heard, String clusterId) {
+    return new CommandBatchRequest(clusterId, Stream.generate(() -> command(heard).body())
       .limit(numbers.random().nextInt(1, 5)).toList(), numbers.random().nextInt(20));
   }
 

@@ -6,7 +6,7 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.wire.WireMessageType;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -85,9 +85,9 @@ class MessageFuzzTest {
     }
 
     /** The result completes only if the batch is rejected, or if each of its commands gets one outcome. */
-    private Future<?> sendBatch(PlayedServer to, Numbers numbers, CommandBatch lie) {
+    private Future<?> sendBatch(PlayedServer to, Numbers numbers, CommandBatchRequest lie) {
       Buffer bytes = WireMessageType.COMMAND_BATCH.encode(lie);
-      CommandBatch batch =
+      CommandBatchRequest batch =
         WireMessageType.COMMAND_BATCH.decode(random.nextInt(8) == 0 ? numbers.changed(bytes) : bytes);
       AtomicInteger open = new AtomicInteger(batch.commands().size());
       Promise<Void> answered = Promise.promise();

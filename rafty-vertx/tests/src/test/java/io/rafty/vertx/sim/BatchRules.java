@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.http.exchange.MemoryLimit;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.session.Envelope;
@@ -27,10 +27,10 @@ public final class BatchRules {
   private static final int URGENT_BYTES = 1024;
 
   private final SimServer server;
-  private final CommandBatch batch;
+  private final CommandBatchRequest batch;
   private final BitSet answered = new BitSet();
 
-  BatchRules(SimServer server, CommandBatch batch) {
+  BatchRules(SimServer server, CommandBatchRequest batch) {
     this.server = server;
     this.batch = batch;
   }

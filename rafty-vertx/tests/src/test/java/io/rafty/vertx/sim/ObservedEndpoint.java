@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.message.ClientCommand;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.JoinRequest;
@@ -49,7 +49,7 @@ record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier end
   }
 
   @Override
-  public Future<Void> commands(CommandBatch batch, Handler<CommandBatchResponse> responses) {
+  public Future<Void> commands(CommandBatchRequest batch, Handler<CommandBatchResponse> responses) {
     SimServer from = caller.get();
     Judges judges = from.cluster().judges();
     boolean foreign = from.cluster() != server.cluster();

@@ -5,7 +5,7 @@ import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.RaftEndpoint;
@@ -61,7 +61,7 @@ public final class Dispatcher implements ServerExchange.Service {
     }
   }
 
-  private void takeBatch(ServerExchange exchange, long id, int size, CommandBatch batch) {
+  private void takeBatch(ServerExchange exchange, long id, int size, CommandBatchRequest batch) {
     // The last response ends the request, so it takes the same way to the connection's context as the others.
     Promise<CommandBatchResponse> last = Promise.promise();
     exchange.answerLater(id, size, WireMessageType.COMMAND_BATCH_RESPONSE, last.future());

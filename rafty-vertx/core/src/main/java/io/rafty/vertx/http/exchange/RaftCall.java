@@ -5,7 +5,7 @@ import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
@@ -57,7 +57,7 @@ public record RaftCall<Q, A>(String path, WireMessageType<Q> request, WireMessag
     WireMessageType.GREETING, message -> SMALL, (node, message) -> Future.succeededFuture(message));
 
   /** A batch may get several responses. So only an exchange carries it, and {@link Dispatcher} calls the node. */
-  public static final RaftCall<CommandBatch, CommandBatchResponse> COMMAND_BATCH = new RaftCall<>("",
+  public static final RaftCall<CommandBatchRequest, CommandBatchResponse> COMMAND_BATCH = new RaftCall<>("",
     WireMessageType.COMMAND_BATCH, WireMessageType.COMMAND_BATCH_RESPONSE,
     message -> SMALL + message.commands().stream().mapToInt(command -> Integer.BYTES + command.length()).sum(),
     (node, message) -> Future.failedFuture(new MalformedMessageException("only an exchange can carry a batch")));

@@ -8,7 +8,7 @@ import io.rafty.vertx.http.exchange.ClientExchange;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireVersion;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -20,7 +20,7 @@ import io.vertx.core.buffer.Buffer;
  *
  * @param group  the group that the request is for, or {@link Frames#NO_GROUP} if the server has a single node
  * @param weight the bytes that count for the limits: at least the size of the request
- * @param parts  gets each response to a {@link CommandBatch}; the last one also completes the promise
+ * @param parts  gets each response to a {@link CommandBatchRequest}; the last one also completes the promise
  */
 public record PendingCall<Q, A>(String group, RaftCall<Q, A> call, Q request, int weight, Promise<A> promise,
                                 Handler<CommandBatchResponse> parts) implements ClientExchange.Request {
@@ -35,7 +35,7 @@ public record PendingCall<Q, A>(String group, RaftCall<Q, A> call, Q request, in
 
   /** The number of requests that this call counts as. */
   int count() {
-    return request instanceof CommandBatch batch ? batch.commands().size() : 1;
+    return request instanceof CommandBatchRequest batch ? batch.commands().size() : 1;
   }
 
   /** True for the requests that a server passes on for its callers, as opposed to the messages of the protocol. */

@@ -2,7 +2,7 @@ package io.rafty.vertx.http.link;
 
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
 import java.util.HashMap;
@@ -70,7 +70,7 @@ public final class PendingRequestOrdering {
   }
 
   static boolean isCommand(PendingCall<?, ?> call) {
-    return call.request() instanceof CommandBatch
+    return call.request() instanceof CommandBatchRequest
       || (call.request() instanceof CommandRequest request && request.kind() == CommandRequest.Kind.COMMAND);
   }
 

@@ -4,7 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
@@ -59,15 +59,15 @@ final class ServiceFields {
       in.choice("reason", WireFailure.REASONS), in.text("message"), in.text("leaderId"));
   }
 
-  static void write(WireWriter out, CommandBatch message) {
+  static void write(WireWriter out, CommandBatchRequest message) {
     out.text(message.clusterId());
     out.list(message.commands(), WireWriter::bytes);
     out.count(message.hops());
   }
 
-  static CommandBatch commandBatch(WireReader in) {
-    return new CommandBatch(in.text("clusterId"), in.list("commands", MIN_TEXT_BYTES, each -> each.bytes("command")),
-      in.count("hops"));
+  static CommandBatchRequest commandBatch(WireReader in) {
+    return new CommandBatchRequest(in.text("clusterId"),
+      in.list("commands", MIN_TEXT_BYTES, each -> each.bytes("command")), in.count("hops"));
   }
 
   static void write(WireWriter out, CommandBatchResponse message) {

@@ -3,7 +3,7 @@ package io.rafty.vertx.http.wire;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
@@ -69,8 +69,8 @@ public final class WireMessageType<T> {
     new WireMessageType<>(15, "RouteAnswer", ServiceFields::write, ServiceFields::routeAnswer);
 
   /** A batch and its responses exist from {@link WireVersion#BATCHES} on. */
-  public static final WireMessageType<CommandBatch> COMMAND_BATCH =
-    new WireMessageType<>(16, "CommandBatch", ServiceFields::write, ServiceFields::commandBatch);
+  public static final WireMessageType<CommandBatchRequest> COMMAND_BATCH =
+    new WireMessageType<>(16, "CommandBatchRequest", ServiceFields::write, ServiceFields::commandBatch);
   public static final WireMessageType<CommandBatchResponse> COMMAND_BATCH_RESPONSE =
     new WireMessageType<>(17, "CommandBatchResponse", ServiceFields::write, ServiceFields::commandBatchResponse);
 

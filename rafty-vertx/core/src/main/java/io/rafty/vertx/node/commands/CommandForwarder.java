@@ -2,7 +2,7 @@ package io.rafty.vertx.node.commands;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.admission.RequestLimits;
@@ -83,7 +83,7 @@ final class CommandForwarder {
   /** The position after the last command that may share a message with the command at {@code from}. */
   static int endOfBatch(List<Command> commands, int from) {
     Command first = commands.get(from);
-    int limit = Math.min(commands.size(), from + CommandBatch.MAX_COMMANDS);
+    int limit = Math.min(commands.size(), from + CommandBatchRequest.MAX_COMMANDS);
     int bytes = first.envelope.length();
     for (int end = from + 1; end < limit; end++) {
       Command next = commands.get(end);

@@ -6,7 +6,7 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.memory.HeapShare;
 import io.rafty.vertx.message.ClientCommand;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandRequest.Kind;
@@ -188,7 +188,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   }
 
   /** Handles the commands that another server has forwarded together. Each is admitted or rejected by itself. */
-  public void forwarded(CommandBatch commands, Handler<CommandBatchResponse> responses) {
+  public void forwarded(CommandBatchRequest commands, Handler<CommandBatchResponse> responses) {
     long now = context.now();
     BatchResponder responder = new BatchResponder(context.env(), commands.commands().size(), responses);
     for (int i = 0; i < commands.commands().size(); i++) {

@@ -7,7 +7,7 @@ import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.ClientCommand;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
@@ -62,7 +62,7 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
   }
 
   @Override
-  public Future<Void> commands(CommandBatch batch, Handler<CommandBatchResponse> responses) {
+  public Future<Void> commands(CommandBatchRequest batch, Handler<CommandBatchResponse> responses) {
     return inbox.callForPeer(() -> {
       NodeLoop loop = node.loop();
       loop.refuseForeign(batch.clusterId());

@@ -11,7 +11,7 @@ import io.rafty.vertx.batching.BatchingPeer;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
@@ -304,7 +304,7 @@ public final class Peers implements NodeLoopParticipant {
       handlers.forEach(handler -> handler.fail(rejection));
       return;
     }
-    CommandBatch batch = new CommandBatch(core.clusterId(), bodies, hops + 1);
+    CommandBatchRequest batch = new CommandBatchRequest(core.clusterId(), bodies, hops + 1);
     ForwardedBatch open = new ForwardedBatch(handlers, countForwarded(leader, bodies.size()));
     Handler<CommandBatchResponse> responses =
       part -> context.back(Future.succeededFuture(part), (response, none) -> open.received(response));

@@ -7,7 +7,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireLimits;
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandRequest;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
@@ -22,7 +22,7 @@ class OpenRequestsTest {
 
   private static PendingCall<?, ?> batch(String group) {
     return new PendingCall<>(group, RaftCall.COMMAND_BATCH,
-      new CommandBatch("c1", Collections.nCopies(CommandBatch.MAX_COMMANDS, COMMAND), 1));
+      new CommandBatchRequest("c1", Collections.nCopies(CommandBatchRequest.MAX_COMMANDS, COMMAND), 1));
   }
 
   private void sendBatchesUntilFull(int groups) {

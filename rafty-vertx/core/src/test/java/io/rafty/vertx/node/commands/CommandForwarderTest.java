@@ -2,7 +2,7 @@ package io.rafty.vertx.node.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.rafty.vertx.message.CommandBatch;
+import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.node.commands.CommandForwarder.Command;
 import io.rafty.vertx.session.Envelope;
 import io.vertx.core.buffer.Buffer;
@@ -41,8 +41,8 @@ class CommandForwarderTest {
 
   @Test
   void aBatchIsLimitedByTheNumberAndTheBytesOfItsCommands() {
-    assertEquals(List.of(CommandBatch.MAX_COMMANDS, 1),
-      sizesOfBatches(Collections.nCopies(CommandBatch.MAX_COMMANDS + 1, command("", 1, 0, true))));
+    assertEquals(List.of(CommandBatchRequest.MAX_COMMANDS, 1),
+      sizesOfBatches(Collections.nCopies(CommandBatchRequest.MAX_COMMANDS + 1, command("", 1, 0, true))));
     assertEquals(List.of(3, 3, 1), sizesOfBatches(Collections.nCopies(7, command("", 5_000, 0, true))));
   }
 }

@@ -11,13 +11,13 @@ import java.util.List;
  * @param commands  from 1 to {@link #MAX_COMMANDS} commands of one state machine, none of which is urgent
  * @param hops      how often the commands were forwarded
  */
-public record CommandBatch(String clusterId, List<Buffer> commands, int hops) {
+public record CommandBatchRequest(String clusterId, List<Buffer> commands, int hops) {
 
   /** A batch may exceed a connection's limit on commands, and must then leave most of the room for heartbeats. */
   public static final int MAX_COMMANDS = 128;
 
   /** Checks the number of commands. */
-  public CommandBatch {
+  public CommandBatchRequest {
     if (commands.isEmpty() || commands.size() > MAX_COMMANDS) {
       throw new IllegalArgumentException("a batch has " + commands.size() + " commands; allowed: 1 to " + MAX_COMMANDS);
     }
