@@ -25,7 +25,7 @@ class UpgradesPageTest {
 
   /** The files that define the newest number of a format, by the first cell of its row. */
   private static final Map<String, List<String>> ROWS = Map.ofEntries(
-    Map.entry("messages between servers", List.of("http/wire/WireVersion", "http/link/BufferingProxyFallback")),
+    Map.entry("messages between servers", List.of("http/wire/WireVersion")),
     Map.entry("`hard-state` and its copy", List.of("log/segments/StateRecord")),
     Map.entry("`*.log`", List.of("log/segments/SegmentHeader")),
     Map.entry("`rafty-applied`, the last applied entry", List.of("log/segments/AppliedIndexFile")),

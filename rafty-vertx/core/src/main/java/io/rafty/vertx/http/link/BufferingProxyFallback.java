@@ -3,6 +3,7 @@ package io.rafty.vertx.http.link;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.http.exchange.ClientExchange;
 import io.rafty.vertx.http.exchange.RaftCall;
+import io.rafty.vertx.http.wire.WireVersion;
 import io.rafty.vertx.message.CommandRequest;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -28,7 +29,7 @@ public final class BufferingProxyFallback {
   }
 
   /** A batch cannot negotiate its version. Every server supports this one, which has a checksum. */
-  private static final int VERSION = 2;
+  private static final int VERSION = WireVersion.CHECKSUMS;
 
   private static final int STATUS_TOO_LARGE = 413;
 

@@ -58,6 +58,6 @@ public final class Frames {
   }
 
   public static boolean hasChecksum(int version) {
-    return version > 1 && version <= WireVersion.NEWEST;
+    return version >= WireVersion.CHECKSUMS && version <= WireVersion.NEWEST;
   }
 }

@@ -19,8 +19,11 @@ public final class WireVersion {
   /** The oldest version that this release writes and reads. */
   public static final int OLDEST = 1;
 
-  /** The newest version that this release writes and reads. Version 2 has added a checksum to {@link Frames}. */
+  /** The newest version that this release writes and reads. */
   public static final int NEWEST = 3;
+
+  /** The first version whose {@link Frames} have a checksum. */
+  public static final int CHECKSUMS = 2;
 
   /** The first version that has batches of commands. */
   public static final int BATCHES = 3;
