@@ -25,9 +25,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -41,7 +44,7 @@ import jdk.jfr.consumer.RecordingFile;
 /**
  * Checks the stores on a real file system, using the calls that the JDK's flight recorder sees. Whenever a store
  * reports something as durable, it must have synced each file that it wrote, and each folder in which it created or
- * renamed a file.
+ * renamed a file. The recorder of JDK 25 misses writes at a position, so a changed content counts as a write too.
  */
 public final class SyncedFolders implements Consumer<Path> {
 
@@ -52,10 +55,11 @@ public final class SyncedFolders implements Consumer<Path> {
   private static final String FORCE = "jdk.FileForce";
   private static final HardState STATE = new HardState(new ServerId("a", 1), "cluster", 1, ServerId.NONE);
 
-  private record Promised(String what, Set<Path> names) {
+  private record Promised(String what, Set<Path> names, Set<Path> changed) {
   }
 
   private final List<Promised> promises = new ArrayList<>();
+  private final Map<Path, byte[]> contents = new HashMap<>();
   private Path data;
   private Path marker;
 
@@ -130,10 +134,30 @@ public final class SyncedFolders implements Consumer<Path> {
    */
   private void durable(String what, Future<?> promise) throws IOException {
     await(promise);
-    try (FileChannel file = FileChannel.open(marker); Stream<Path> names = Files.walk(data)) {
+    try (FileChannel file = FileChannel.open(marker); Stream<Path> all = Files.walk(data)) {
+      Set<Path> names = all.skip(1).filter(SyncedFolders::matters).collect(Collectors.toSet());
+      promises.add(new Promised(what, names, changedAmong(names)));
       file.force(false);
-      promises.add(new Promised(what, names.skip(1).filter(SyncedFolders::matters).collect(Collectors.toSet())));
     }
+  }
+
+  /** The files whose content differs from that at the previous promise. */
+  private Set<Path> changedAmong(Set<Path> names) throws IOException {
+    Set<Path> changed = new TreeSet<>();
+    for (Path file : names.stream().filter(Files::isRegularFile).toList()) {
+      byte[] content = Files.readAllBytes(file);
+      if (!Arrays.equals(content, contents.getOrDefault(file, new byte[0]))) {
+        changed.add(file);
+      }
+      contents.put(file, content);
+    }
+    return changed;
+  }
+
+  /** A new file may have been synced under a temporary name that begins with its own. */
+  private static boolean isAmong(Path file, Set<Path> synced) {
+    return synced.stream().anyMatch(each -> each.equals(file)
+      || (each.toString().startsWith(file + ".") && Files.notExists(each)));
   }
 
   private static boolean matters(Path path) {
@@ -155,6 +179,7 @@ public final class SyncedFolders implements Consumer<Path> {
             dirty.add(name.getParent());
           }
         }
+        promise.changed().stream().filter(file -> !isAmong(file, synced)).forEach(dirty::add);
         if (!dirty.isEmpty()) {
           throw new Violation(SYNCED, promise.what() + " is reported durable, but these are not synced: " + dirty);
         }
