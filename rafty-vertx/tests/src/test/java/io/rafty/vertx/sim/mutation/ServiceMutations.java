@@ -78,7 +78,8 @@ final class ServiceMutations {
       edit("A command waits for the timers that timers schedule", "Timers", "service/TimerQueue",
         "first(chained, arrivedAt)", "first(chained, now)", ExhaustionRun.COMMANDS).by(EXHAUSTION),
       edit("A timer that the code cannot read is deleted", "Timers", MACHINE,
-        ".orElseGet(() -> evaluator.retryLater(timer,", ".or(() -> Optional.of(evaluator.command(() -> null,"
+        ".orElseGet(() -> evaluator.retryLater(timer,", ".or(() -> Optional.of(evaluator.command(() -> {"
+          + " throw new io.rafty.vertx.CommandFailedException(\"\", \"unreadable\"); },"
           + " Buffer::buffer, timer, maxBytes, handlerTimer))).orElseGet(() -> evaluator.retryLater(timer,",
         ExhaustionRun.TIMERS).by(EXHAUSTION),
       edit("A command uses data whose timers are postponed", "Timers", "service/TimerQueue",

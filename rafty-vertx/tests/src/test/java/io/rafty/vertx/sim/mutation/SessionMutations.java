@@ -9,6 +9,9 @@ import java.util.List;
 /** Planted bugs in sessions (dissertation, section 6.3). */
 final class SessionMutations {
 
+  private static final UnitTestTrial MODEL =
+    new UnitTestTrial("session/SessionReplicasTest", "everyAnswerAndStateMatchesTheModel", "sessions equal the model");
+
   private SessionMutations() {
   }
 
@@ -29,9 +32,8 @@ final class SessionMutations {
       edit("A session that is forgotten is new to a command that was made before", "found by seed 6",
         "session/SessionMachine", "known.get().floor() : table.forgotten()", "known.get().floor() : 0",
         "exactly once", "linearizability"),
-      edit("A session that begins again is taken for a new one by later copies of what it has forgotten",
-        "Dissertation 6.3", "session/SessionTable", "timeout, digest, forgotten, generation",
-        "timeout, digest, 0, generation", "exactly once", "linearizability"),
+      MODEL.catches("A session that begins again is taken for a new one by later copies of what it has forgotten",
+        "session/SessionTable", "timeout, digest, forgotten, generation", "timeout, digest, 0, generation"),
       edit("Sessions are forgotten without a trace", "Dissertation 6.3", "session/SessionTable",
         "forgotten = Math.max(forgotten, session.lastApplied());", "", "exactly once", "linearizability"),
       edit("A server knows better than its caller what was applied before", "Dissertation 6.3",
