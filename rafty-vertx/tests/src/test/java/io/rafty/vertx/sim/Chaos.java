@@ -141,6 +141,11 @@ final class Chaos {
     return requests;
   }
 
+  /** Whether all faults have ended, so that no new one may begin. */
+  boolean isOver() {
+    return over;
+  }
+
   /** Runs a task after a delay, unless all faults have ended by then. */
   void unlessOver(long micros, Runnable task) {
     world.after(micros, () -> {

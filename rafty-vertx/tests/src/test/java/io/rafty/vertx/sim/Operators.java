@@ -107,9 +107,9 @@ final class Operators {
 
   /** The others get the next configuration, but the leader never learns that, and steps down. */
   private void deafenAtNextChange(Fault fault, SimServer leader) {
-    long until = Math.min(cluster.world().millis() + 500, SimRun.FAULTS_MILLIS);
+    long until = cluster.world().millis() + 500;
     leader.node().onEvent(event -> {
-      if (event instanceof RaftEvent.ConfigurationChanged && cluster.world().millis() < until) {
+      if (event instanceof RaftEvent.ConfigurationChanged && cluster.world().millis() < until && !chaos.isOver()) {
         cluster.coverage().count("leaders cut off in a change");
         cluster.servers().forEach(from -> cluster.network().cut(from.id(), leader.id()));
         chaos.endLater(fault, "healed", 8_000, cluster::heal);
