@@ -16,6 +16,7 @@
   <modules>
     <module>test-support</module>
     <module>core</module>
+    <module>service</module>
     <module>client</module>
     <module>shared</module>
     <module>cluster</module>

@@ -90,6 +90,9 @@
                   <directory>${library}/core/src/main/java/io</directory>
                 </resource>
                 <resource>
+                  <directory>${library}/service/src/main/java/io</directory>
+                </resource>
+                <resource>
                   <directory>${library}/client/src/main/java/io</directory>
                 </resource>
                 <resource>

@@ -112,7 +112,7 @@
   </module>
   <module name="SuppressionSingleFilter">
     <property name="id" value="library"/>
-    <property name="files" value="^(?!.*rafty-vertx.(core|client|shared|cluster|ops|testkit).src.main.java.)"/>
+    <property name="files" value="^(?!.*rafty-vertx.(core|service|client|shared|cluster|ops|testkit).src.main.java.)"/>
   </module>
   <module name="SuppressionSingleFilter">
     <property name="id" value="programs"/>

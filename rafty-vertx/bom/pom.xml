@@ -20,6 +20,11 @@
     <dependencies>
       <dependency>
         <groupId>io.rafty</groupId>
+        <artifactId>rafty-vertx-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rafty</groupId>
         <artifactId>rafty-vertx</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>
-      <artifactId>rafty-vertx</artifactId>
+      <artifactId>rafty-vertx-core</artifactId>
       <version>${project.version}</version>
     </dependency>
   </dependencies>

@@ -130,6 +130,7 @@
             </goals>
             <configuration>
               <sources>
+                <source>../service/src/fixtures/java</source>
                 <source>../shared/src/fixtures/java</source>
                 <source>../cluster/src/fixtures/java</source>
                 <source>../ops/src/fixtures/java</source>

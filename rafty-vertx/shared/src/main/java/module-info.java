@@ -2,7 +2,7 @@
 // javac warns about the module to which the internal package is exported, because that module is compiled later
 @SuppressWarnings("module")
 module io.rafty.vertx.shared {
-  requires transitive io.rafty.vertx;
+  requires transitive io.rafty.vertx.core;
   requires static io.vertx.codegen.api;
   requires static org.jspecify;
 

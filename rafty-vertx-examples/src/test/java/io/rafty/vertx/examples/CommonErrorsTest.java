@@ -203,7 +203,7 @@ class CommonErrorsTest {
   /** Each statement of the library in one line, with adjacent strings joined. */
   private static List<String> statementsWithText() throws IOException {
     List<String> statements = new ArrayList<>();
-    for (String module : List.of("core", "client", "shared", "cluster")) {
+    for (String module : List.of("core", "service", "client", "shared", "cluster")) {
       try (Stream<Path> files = Files.walk(Path.of("../rafty-vertx", module, "src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           Stream.of(Files.readString(file).split(";\\R")).filter(statement -> statement.contains("\""))

@@ -107,9 +107,9 @@ class ManualTest {
   @Test
   void everyNamedTestExists() throws IOException {
     TreeSet<String> tests = new TreeSet<>();
-    for (String module : List.of("rafty-vertx/core", "rafty-vertx/client", "rafty-vertx/shared", "rafty-vertx/cluster",
-      "rafty-vertx/ops", "rafty-vertx/testkit", "rafty-vertx/tests", "rafty-vertx/tck", "rafty-vertx-examples",
-      "benchmarks")) {
+    for (String module : List.of("rafty-vertx/core", "rafty-vertx/service", "rafty-vertx/client", "rafty-vertx/shared",
+      "rafty-vertx/cluster", "rafty-vertx/ops", "rafty-vertx/testkit", "rafty-vertx/tests", "rafty-vertx/tck",
+      "rafty-vertx-examples", "benchmarks")) {
       try (Stream<Path> files = Files.walk(Path.of("..", module, "src"))) {
         files.map(file -> file.getFileName().toString()).filter(name -> name.matches("\\w+(Test|Trial)\\.(java|kt)"))
           .forEach(name -> tests.add(name.substring(0, name.indexOf('.'))));

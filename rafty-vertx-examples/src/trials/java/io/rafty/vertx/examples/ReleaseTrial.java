@@ -33,7 +33,8 @@ class ReleaseTrial {
   /** No other repository has this version. */
   private static final String VERSION = "0.0.0-dry-run";
 
-  private static final Map<String, String> MODULE_NAMES = Map.of("rafty-vertx", "io.rafty.vertx",
+  private static final Map<String, String> MODULE_NAMES = Map.of(
+    "rafty-vertx-core", "io.rafty.vertx.core", "rafty-vertx", "io.rafty.vertx",
     "rafty-vertx-client", "io.rafty.vertx.client", "rafty-vertx-shared", "io.rafty.vertx.shared",
     "rafty-vertx-cluster", "io.rafty.vertx.cluster", "rafty-vertx-ops", "io.rafty.vertx.ops",
     "rafty-vertx-testkit", "io.rafty.vertx.testkit", "rafty-vertx-tests", "io.rafty.vertx.tests");

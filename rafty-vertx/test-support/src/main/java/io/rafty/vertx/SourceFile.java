@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 public record SourceFile(String path, String text) {
 
   /** The folders of the library's jars. */
-  public static final List<String> MODULES = List.of("core", "client", "shared", "cluster", "ops", "testkit");
+  public static final List<String> MODULES =
+    List.of("core", "service", "client", "shared", "cluster", "ops", "testkit");
 
   /** Folders of the project, or of a module, with build output or files of tools. */
   private static final List<String> NOT_OURS = List.of("target", "data", ".git", ".mvn", ".idea", ".vscode");
