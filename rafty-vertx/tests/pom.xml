@@ -312,12 +312,10 @@
                 <element>${project.basedir}/../core/target/test-classes</element>
               </additionalClasspathElements>
               <targetClasses>
-                <param>io.rafty.vertx.protocol.*</param>
-                <param>io.rafty.vertx.quorum.*</param>
+                <param>io.rafty.vertx.internal.protocol.*</param>
               </targetClasses>
               <targetTests>
-                <param>io.rafty.vertx.protocol.*Test</param>
-                <param>io.rafty.vertx.quorum.*Test</param>
+                <param>io.rafty.vertx.internal.protocol.*Test</param>
                 <param>io.rafty.vertx.scenario.DeparturesCommitTest</param>
                 <param>io.rafty.vertx.scenario.DeparturesLogTest</param>
                 <param>io.rafty.vertx.scenario.DeparturesVotingTest</param>
@@ -336,7 +334,7 @@
               </excludedGroups>
               <!-- as an assert, an invariant that holds does nothing that a test could see -->
               <avoidCallsTo>
-                <param>io.rafty.vertx.protocol.raft.Invariant</param>
+                <param>io.rafty.vertx.internal.protocol.raft.Invariant</param>
               </avoidCallsTo>
               <threads>2</threads>
               <!-- a busy machine must not pass for a mutation that never ends -->

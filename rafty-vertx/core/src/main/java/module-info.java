@@ -28,39 +28,37 @@ module io.rafty.vertx.core {
   exports io.rafty.vertx.spi;
   exports io.rafty.vertx.status;
 
-  exports io.rafty.vertx.backup to io.rafty.vertx.ops, io.rafty.vertx.testkit;
-  exports io.rafty.vertx.builtin to io.rafty.vertx, io.rafty.vertx.shared, io.rafty.vertx.cluster;
-  exports io.rafty.vertx.conditions to io.rafty.vertx, io.rafty.vertx.shared, io.rafty.vertx.ops,
+  exports io.rafty.vertx.internal.health to io.rafty.vertx, io.rafty.vertx.ops;
+  exports io.rafty.vertx.internal.health.conditions to io.rafty.vertx, io.rafty.vertx.shared, io.rafty.vertx.ops,
     io.rafty.vertx.testkit;
-  exports io.rafty.vertx.http.access to io.rafty.vertx.cluster;
-  exports io.rafty.vertx.http.events to io.rafty.vertx, io.rafty.vertx.ops;
-  exports io.rafty.vertx.http.exchange to io.rafty.vertx, io.rafty.vertx.client;
-  exports io.rafty.vertx.http.keys to io.rafty.vertx.client, io.rafty.vertx.ops;
-  exports io.rafty.vertx.http.wire to io.rafty.vertx.client, io.rafty.vertx.cluster, io.rafty.vertx.ops,
+  exports io.rafty.vertx.internal.memory to io.rafty.vertx, io.rafty.vertx.shared, io.rafty.vertx.cluster;
+  exports io.rafty.vertx.internal.node to io.rafty.vertx, io.rafty.vertx.client, io.rafty.vertx.shared,
+    io.rafty.vertx.cluster, io.rafty.vertx.ops, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.internal.node.commands to io.rafty.vertx;
+  exports io.rafty.vertx.internal.node.events to io.rafty.vertx;
+  exports io.rafty.vertx.internal.node.limits to io.rafty.vertx;
+  exports io.rafty.vertx.internal.node.loop to io.rafty.vertx.shared, io.rafty.vertx.cluster, io.rafty.vertx.ops,
     io.rafty.vertx.testkit;
-  exports io.rafty.vertx.input.internal to io.rafty.vertx, io.rafty.vertx.ops;
-  exports io.rafty.vertx.log.files to io.rafty.vertx.ops;
-  exports io.rafty.vertx.log.journal to io.rafty.vertx.ops;
-  exports io.rafty.vertx.log.snapshots to io.rafty.vertx.ops, io.rafty.vertx.testkit;
-  exports io.rafty.vertx.log.verify to io.rafty.vertx.ops;
-  exports io.rafty.vertx.memory to io.rafty.vertx, io.rafty.vertx.shared, io.rafty.vertx.cluster;
-  exports io.rafty.vertx.node to io.rafty.vertx, io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
-    io.rafty.vertx.ops, io.rafty.vertx.testkit;
-  exports io.rafty.vertx.node.commands to io.rafty.vertx;
-  exports io.rafty.vertx.node.events to io.rafty.vertx;
-  exports io.rafty.vertx.node.limits to io.rafty.vertx;
-  exports io.rafty.vertx.node.loop to io.rafty.vertx.shared, io.rafty.vertx.cluster, io.rafty.vertx.ops,
-    io.rafty.vertx.testkit;
-  exports io.rafty.vertx.node.machine to io.rafty.vertx;
-  exports io.rafty.vertx.node.repair to io.rafty.vertx.cluster;
-  exports io.rafty.vertx.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
+  exports io.rafty.vertx.internal.node.machine to io.rafty.vertx;
+  exports io.rafty.vertx.internal.node.repair to io.rafty.vertx.cluster;
+  exports io.rafty.vertx.internal.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops;
-  exports io.rafty.vertx.protocol to io.rafty.vertx;
-  exports io.rafty.vertx.protocol.raft to io.rafty.vertx;
-  exports io.rafty.vertx.quorum to io.rafty.vertx.cluster, io.rafty.vertx.ops, io.rafty.vertx.testkit;
-  exports io.rafty.vertx.report to io.rafty.vertx, io.rafty.vertx.ops;
-  exports io.rafty.vertx.safecalls to io.rafty.vertx, io.rafty.vertx.shared, io.rafty.vertx.cluster, io.rafty.vertx.ops;
-  exports io.rafty.vertx.server to io.rafty.vertx.cluster, io.rafty.vertx.ops;
-  exports io.rafty.vertx.session to io.rafty.vertx, io.rafty.vertx.ops;
-  exports io.rafty.vertx.transaction to io.rafty.vertx, io.rafty.vertx.client, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.internal.protocol to io.rafty.vertx;
+  exports io.rafty.vertx.internal.protocol.raft to io.rafty.vertx, io.rafty.vertx.cluster, io.rafty.vertx.ops,
+    io.rafty.vertx.testkit;
+  exports io.rafty.vertx.internal.server to io.rafty.vertx.cluster, io.rafty.vertx.ops;
+  exports io.rafty.vertx.internal.session to io.rafty.vertx, io.rafty.vertx.ops;
+  exports io.rafty.vertx.internal.spi to io.rafty.vertx, io.rafty.vertx.client, io.rafty.vertx.shared,
+    io.rafty.vertx.testkit;
+  exports io.rafty.vertx.internal.storage to io.rafty.vertx, io.rafty.vertx.ops;
+  exports io.rafty.vertx.internal.storage.journal to io.rafty.vertx.ops;
+  exports io.rafty.vertx.internal.storage.snapshots to io.rafty.vertx.ops, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.internal.storage.verify to io.rafty.vertx.ops;
+  exports io.rafty.vertx.internal.transport.exchange to io.rafty.vertx, io.rafty.vertx.client, io.rafty.vertx.ops;
+  exports io.rafty.vertx.internal.transport.security to io.rafty.vertx.client, io.rafty.vertx.cluster,
+    io.rafty.vertx.ops;
+  exports io.rafty.vertx.internal.transport.wire to io.rafty.vertx.client, io.rafty.vertx.cluster, io.rafty.vertx.ops,
+    io.rafty.vertx.testkit;
+  exports io.rafty.vertx.internal.util to io.rafty.vertx, io.rafty.vertx.shared, io.rafty.vertx.cluster,
+    io.rafty.vertx.ops;
 }

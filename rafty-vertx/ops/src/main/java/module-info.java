@@ -20,9 +20,9 @@ module io.rafty.vertx.ops {
   exports io.rafty.vertx.tool;
 
   opens io.rafty.vertx.tool to info.picocli;
-  opens io.rafty.vertx.tool.backup to info.picocli;
-  opens io.rafty.vertx.tool.folder to info.picocli;
-  opens io.rafty.vertx.tool.recovery to info.picocli;
-  opens io.rafty.vertx.tool.remote to info.picocli;
-  opens io.rafty.vertx.tool.terminal to info.picocli;
+  opens io.rafty.vertx.tool.internal.backup to info.picocli;
+  opens io.rafty.vertx.tool.internal.folder to info.picocli;
+  opens io.rafty.vertx.tool.internal.recovery to info.picocli;
+  opens io.rafty.vertx.tool.internal.remote to info.picocli;
+  opens io.rafty.vertx.tool.internal.terminal to info.picocli;
 }

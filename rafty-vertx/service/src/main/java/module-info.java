@@ -11,6 +11,6 @@ module io.rafty.vertx {
 
   exports io.rafty.vertx.service;
 
-  exports io.rafty.vertx.service.dump to io.rafty.vertx.ops;
-  exports io.rafty.vertx.service.loop to io.rafty.vertx.testkit;
+  exports io.rafty.vertx.service.internal.dump to io.rafty.vertx.ops;
+  exports io.rafty.vertx.service.internal.loop to io.rafty.vertx.testkit;
 }

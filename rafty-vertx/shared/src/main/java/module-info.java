@@ -8,5 +8,5 @@ module io.rafty.vertx.shared {
 
   exports io.rafty.vertx.shared;
 
-  exports io.rafty.vertx.shared.jobs to io.rafty.vertx.cluster;
+  exports io.rafty.vertx.shared.internal.jobs to io.rafty.vertx.cluster;
 }

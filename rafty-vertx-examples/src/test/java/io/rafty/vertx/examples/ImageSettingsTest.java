@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftEnvironment;
-import io.rafty.vertx.tool.remote.ServerOptions;
+import io.rafty.vertx.tool.internal.remote.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

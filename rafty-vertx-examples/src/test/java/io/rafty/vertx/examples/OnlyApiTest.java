@@ -65,10 +65,10 @@ class OnlyApiTest {
     String objections = String.join("\n", objectionsTo(List.of(importing(named))));
 
     assertEquals(Stream.of("node.LogLines", "options.HostNames", "options.OptionTable")
-      .map("io.rafty.vertx."::concat).toList(), named);
+      .map("io.rafty.vertx.internal."::concat).toList(), named);
     // javac calls the package invisible or its classes missing, depending on what it has loaded before
-    assertTrue(objections.contains("package io.rafty.vertx.options"), objections);
-    assertTrue(objections.contains("package io.rafty.vertx.node"), objections);
+    assertTrue(objections.contains("package io.rafty.vertx.internal.options"), objections);
+    assertTrue(objections.contains("package io.rafty.vertx.internal.node"), objections);
   }
 
   private static List<Path> examples() throws IOException {

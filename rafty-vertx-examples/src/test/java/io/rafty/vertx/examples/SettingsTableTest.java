@@ -11,7 +11,7 @@ import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.ClusterOptionsLoader;
 import io.rafty.vertx.input.WrittenJson;
 import io.rafty.vertx.tool.RaftyInProcess;
-import io.rafty.vertx.tool.remote.ServerOptions;
+import io.rafty.vertx.tool.internal.remote.ServerOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.tool;
 
-import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.internal.terminal.ToolContext;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;

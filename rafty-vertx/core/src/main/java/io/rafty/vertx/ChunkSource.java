@@ -1,10 +1,10 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.folders.CheckpointTempFolders;
-import io.rafty.vertx.folders.ChunkLoop;
-import io.rafty.vertx.folders.FolderChunkReader;
-import io.rafty.vertx.folders.FolderSnapshotFiles;
-import io.rafty.vertx.folders.FolderSnapshotRestorer;
+import io.rafty.vertx.internal.storage.folders.CheckpointTempFolders;
+import io.rafty.vertx.internal.storage.folders.ChunkLoop;
+import io.rafty.vertx.internal.storage.folders.FolderChunkReader;
+import io.rafty.vertx.internal.storage.folders.FolderSnapshotFiles;
+import io.rafty.vertx.internal.storage.folders.FolderSnapshotRestorer;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

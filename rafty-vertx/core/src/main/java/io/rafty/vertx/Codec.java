@@ -1,6 +1,6 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.internal.util.Failures;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.internal.util.Failures;
 
 /**
  * The state machine has refused a command, because an account has too little money or the bytes are not a command, for

@@ -1,6 +1,6 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.folders.FolderSnapshotFailure;
+import io.rafty.vertx.internal.storage.folders.FolderSnapshotFailure;
 import io.vertx.core.Future;
 
 /**

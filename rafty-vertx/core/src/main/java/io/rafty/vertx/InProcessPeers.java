@@ -1,6 +1,7 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.builtin.BuiltInMarker;
+import io.rafty.vertx.internal.util.BuiltInMarker;
+import io.rafty.vertx.internal.util.PendingPeerResponses;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -11,7 +12,6 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
-import io.rafty.vertx.safecalls.PendingPeerResponses;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftRequests;

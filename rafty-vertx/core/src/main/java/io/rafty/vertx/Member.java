@@ -1,6 +1,6 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.internal.options.FixedLimits;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.regex.Pattern;

@@ -1,7 +1,7 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.internal.util.ExceptionSafeCalls;
+import io.rafty.vertx.internal.util.Failures;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;

@@ -3,7 +3,7 @@ package io.rafty.vertx;
 import io.rafty.vertx.input.Settings;
 import io.rafty.vertx.input.WrittenJson;
 import io.rafty.vertx.input.WrittenText;
-import io.rafty.vertx.options.Addresses;
+import io.rafty.vertx.internal.options.Addresses;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.internal.util.Failures;
 import java.util.function.UnaryOperator;
 
 /**

@@ -1,14 +1,14 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.http.RaftRouter;
-import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.server.EmbeddedNodeHost;
-import io.rafty.vertx.server.NodeFactory;
-import io.rafty.vertx.server.NodeFactory.Part;
-import io.rafty.vertx.server.NodeHost;
-import io.rafty.vertx.server.PageAddresses;
-import io.rafty.vertx.server.Routers;
-import io.rafty.vertx.server.SingleNodeHost;
+import io.rafty.vertx.internal.node.loop.LocalNode;
+import io.rafty.vertx.internal.server.EmbeddedNodeHost;
+import io.rafty.vertx.internal.server.NodeFactory;
+import io.rafty.vertx.internal.server.NodeFactory.Part;
+import io.rafty.vertx.internal.server.NodeHost;
+import io.rafty.vertx.internal.server.PageAddresses;
+import io.rafty.vertx.internal.server.Routers;
+import io.rafty.vertx.internal.server.SingleNodeHost;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;

@@ -1,7 +1,7 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.options.OptionTable;
-import io.rafty.vertx.options.VertxVersion;
+import io.rafty.vertx.internal.options.OptionTable;
+import io.rafty.vertx.internal.options.VertxVersion;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.KeyCertOptions;

@@ -1,7 +1,7 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.options.KeyStoreDetector;
-import io.rafty.vertx.options.OptionBounds;
+import io.rafty.vertx.internal.options.KeyStoreDetector;
+import io.rafty.vertx.internal.options.OptionBounds;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 

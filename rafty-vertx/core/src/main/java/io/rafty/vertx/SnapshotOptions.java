@@ -1,6 +1,6 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.options.OptionTable;
+import io.rafty.vertx.internal.options.OptionTable;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 

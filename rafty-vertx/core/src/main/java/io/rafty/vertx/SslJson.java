@@ -1,9 +1,9 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.options.OptionBounds;
-import io.rafty.vertx.options.OptionKind;
-import io.rafty.vertx.options.OptionTable;
-import io.rafty.vertx.options.VertxVersion;
+import io.rafty.vertx.internal.options.OptionBounds;
+import io.rafty.vertx.internal.options.OptionKind;
+import io.rafty.vertx.internal.options.OptionTable;
+import io.rafty.vertx.internal.options.VertxVersion;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.SSLOptions;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.report.MemberReport;
+import io.rafty.vertx.internal.health.MemberReport;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.conditions.HealthConditionKind;
-import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Statuses;
-import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
+import io.rafty.vertx.internal.health.conditions.HealthConditions;
+import io.rafty.vertx.internal.util.Failures;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.ext.web.handler.HttpException;
 import java.io.IOException;

@@ -59,7 +59,7 @@ public record SourceFile(String path, String text) {
   /**
    * Finds a source file of the library in its module.
    *
-   * @param name below the root package, without {@code .java}
+   * @param name below the root package, without {@code .java} and {@code internal/}, such as {@code node/Env}
    */
   public static Optional<Path> ofLibrary(String name) {
     return ofLibrary(root(), name);
@@ -67,8 +67,10 @@ public record SourceFile(String path, String text) {
 
   /** Finds a source file of the library in another copy of the project. */
   public static Optional<Path> ofLibrary(Path project, String name) {
+    List<String> candidates = List.of(name, "internal/" + name, name.replaceFirst("/", "/internal/"));
     return MODULES.stream()
-      .map(module -> project.resolve(sources(module)).resolve("io/rafty/vertx/" + name + ".java"))
+      .flatMap(module -> candidates.stream()
+        .map(candidate -> project.resolve(sources(module)).resolve("io/rafty/vertx/" + candidate + ".java")))
       .filter(Files::exists).findFirst();
   }
 

@@ -2,7 +2,7 @@ package io.rafty.vertx;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.rafty.vertx.service.json.SnapshotLayout;
+import io.rafty.vertx.service.internal.json.SnapshotLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -25,19 +25,19 @@ class UpgradesPageTest {
 
   /** The files that define the newest number of a format, by the first cell of its row. */
   private static final Map<String, List<String>> ROWS = Map.ofEntries(
-    Map.entry("messages between servers", List.of("http/wire/WireVersion")),
-    Map.entry("`hard-state` and its copy", List.of("log/segments/StateRecord")),
-    Map.entry("`*.log`", List.of("log/segments/SegmentHeader")),
-    Map.entry("`rafty-applied`, the last applied entry", List.of("log/segments/AppliedIndexFile")),
+    Map.entry("messages between servers", List.of("transport/wire/WireVersion")),
+    Map.entry("`hard-state` and its copy", List.of("storage/segments/StateRecord")),
+    Map.entry("`*.log`", List.of("storage/segments/SegmentHeader")),
+    Map.entry("`rafty-applied`, the last applied entry", List.of("storage/segments/AppliedIndexFile")),
     Map.entry("`rafty-markers`, the saved markers of the cluster manager", List.of("cluster/internal/MarkerFile")),
-    Map.entry("the journal of groups", List.of("log/journal/JournalRecord")),
-    Map.entry("`*.snapshot`, backups", List.of("log/snapshots/SnapshotFile")),
+    Map.entry("the journal of groups", List.of("storage/journal/JournalRecord")),
+    Map.entry("`*.snapshot`, backups", List.of("storage/snapshots/SnapshotFile")),
     Map.entry("sessions in a snapshot", List.of("session/TableSnapshot")),
     Map.entry("the snapshot of a `Service`", List.of("service/json/SnapshotLayout")),
     Map.entry("the mark of a failed timer in an entry", List.of("service/ServiceMetadataChange")),
     Map.entry("an entry of `Service.create`", List.of("session/TransactionEntry")),
     Map.entry("the record of a periodic job", List.of("shared/jobs/JobRecordFormat")),
-    Map.entry("a folder in a snapshot", List.of("folders/FolderSnapshotFormat")),
+    Map.entry("a folder in a snapshot", List.of("storage/folders/FolderSnapshotFormat")),
     Map.entry("snapshots of the key-value machine and of shared data",
       List.of("kv/KvSnapshot", "shared/state/SharedSnapshot")),
     Map.entry("commands and results of the key-value machine and of shared data",

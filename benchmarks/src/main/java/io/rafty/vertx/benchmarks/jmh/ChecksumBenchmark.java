@@ -1,6 +1,6 @@
 package io.rafty.vertx.benchmarks.jmh;
 
-import io.rafty.vertx.divergence.CommandOutcomeChecksum;
+import io.rafty.vertx.internal.health.CommandOutcomeChecksum;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

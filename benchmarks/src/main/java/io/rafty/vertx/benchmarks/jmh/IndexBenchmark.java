@@ -1,11 +1,11 @@
 package io.rafty.vertx.benchmarks.jmh;
 
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Index;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
-import io.rafty.vertx.service.loop.TransactionalMachine;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.service.internal.loop.TransactionalMachine;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;

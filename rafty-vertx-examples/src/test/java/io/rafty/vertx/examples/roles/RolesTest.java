@@ -13,7 +13,7 @@ import io.rafty.vertx.client.RaftClientOptions;
 import io.rafty.vertx.client.ServiceClient;
 import io.rafty.vertx.http.MachineName;
 import io.rafty.vertx.http.WireCodec;
-import io.rafty.vertx.http.exchange.RouteExchange;
+import io.rafty.vertx.internal.transport.exchange.RouteExchange;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvRoutes;
 import io.rafty.vertx.service.Command;

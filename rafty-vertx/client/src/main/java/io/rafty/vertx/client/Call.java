@@ -7,7 +7,7 @@ import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.client.AttemptResult.Answered;
 import io.rafty.vertx.client.AttemptResult.Failed;
 import io.rafty.vertx.client.AttemptResult.Refused;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashSet;

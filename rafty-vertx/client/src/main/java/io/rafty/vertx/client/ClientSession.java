@@ -1,7 +1,7 @@
 package io.rafty.vertx.client;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.internal.options.FixedLimits;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.rafty.vertx.client;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.client.AttemptResult.Failed;
-import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.internal.options.FixedLimits;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.Optional;

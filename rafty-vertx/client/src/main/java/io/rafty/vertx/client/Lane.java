@@ -1,8 +1,8 @@
 package io.rafty.vertx.client;
 
-import io.rafty.vertx.http.exchange.RouteExchange;
-import io.rafty.vertx.http.wire.RouteAnswer;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.internal.transport.exchange.RouteExchange;
+import io.rafty.vertx.internal.transport.wire.RouteAnswer;
 import io.vertx.core.http.HttpClient;
 import java.util.ArrayList;
 import java.util.List;

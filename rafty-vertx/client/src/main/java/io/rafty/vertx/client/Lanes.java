@@ -1,8 +1,8 @@
 package io.rafty.vertx.client;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.rafty.vertx.http.exchange.RouteExchange;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.internal.transport.exchange.RouteExchange;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.RequestOptions;

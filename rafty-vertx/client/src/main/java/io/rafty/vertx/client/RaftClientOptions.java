@@ -1,11 +1,11 @@
 package io.rafty.vertx.client;
 
-import static io.rafty.vertx.options.OptionBounds.require;
+import static io.rafty.vertx.internal.options.OptionBounds.require;
 
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.http.wire.GroupName;
-import io.rafty.vertx.options.OptionTable;
-import io.rafty.vertx.options.VertxVersion;
+import io.rafty.vertx.internal.options.OptionTable;
+import io.rafty.vertx.internal.options.VertxVersion;
+import io.rafty.vertx.internal.transport.wire.GroupName;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.json.JsonObject;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.client;
 
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.options.HostNames;
+import io.rafty.vertx.internal.options.HostNames;
 
 /** A server, and how it has behaved towards this client. */
 final class Server {

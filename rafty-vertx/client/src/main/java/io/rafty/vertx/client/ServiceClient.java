@@ -1,9 +1,9 @@
 package io.rafty.vertx.client;
 
+import io.rafty.vertx.internal.spi.AllFieldsMarker;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
-import io.rafty.vertx.transaction.AllFieldsMarker;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Function;

@@ -2,7 +2,7 @@ package io.rafty.vertx.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.rafty.vertx.http.wire.RouteRequest;
+import io.rafty.vertx.internal.transport.wire.RouteRequest;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.stream.Stream;

@@ -12,7 +12,7 @@ import io.rafty.vertx.client.AttemptResult.Answered;
 import io.rafty.vertx.client.AttemptResult.Failed;
 import io.rafty.vertx.client.HttpResponses.Head;
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.internal.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -14,7 +14,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.TypedStateMachine;
 import io.rafty.vertx.Waiting;
-import io.rafty.vertx.http.wire.CommandNumber;
+import io.rafty.vertx.internal.transport.wire.CommandNumber;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;

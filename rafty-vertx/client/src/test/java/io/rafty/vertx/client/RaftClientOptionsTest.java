@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Manual;
 import io.rafty.vertx.OptionsTable;
-import io.rafty.vertx.options.OptionTable;
+import io.rafty.vertx.internal.options.OptionTable;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

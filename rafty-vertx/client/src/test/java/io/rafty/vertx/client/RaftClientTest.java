@@ -21,7 +21,7 @@ import io.rafty.vertx.TypedStateMachine;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.client.AttemptResult.Answered;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;

@@ -13,7 +13,7 @@ import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
-import io.rafty.vertx.http.dns.ResolvConf;
+import io.rafty.vertx.internal.transport.dns.ResolvConf;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.spi.Peer;

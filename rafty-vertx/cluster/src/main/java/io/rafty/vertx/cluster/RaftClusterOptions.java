@@ -1,12 +1,12 @@
 package io.rafty.vertx.cluster;
 
-import static io.rafty.vertx.options.OptionBounds.require;
+import static io.rafty.vertx.internal.options.OptionBounds.require;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.options.HostNames;
-import io.rafty.vertx.options.OptionTable;
+import io.rafty.vertx.internal.options.HostNames;
+import io.rafty.vertx.internal.options.OptionTable;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonArray;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.WrittenLog;
-import io.rafty.vertx.options.VertxVersion;
+import io.rafty.vertx.internal.options.VertxVersion;
 import io.rafty.vertx.shared.SharedDataException;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

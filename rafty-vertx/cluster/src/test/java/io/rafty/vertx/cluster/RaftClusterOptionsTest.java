@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Manual;
 import io.rafty.vertx.OptionsTable;
-import io.rafty.vertx.options.OptionTable;
+import io.rafty.vertx.internal.options.OptionTable;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

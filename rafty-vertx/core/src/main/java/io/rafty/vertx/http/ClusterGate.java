@@ -4,7 +4,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.internal.options.FixedLimits;
 import io.vertx.core.Handler;
 import io.vertx.ext.web.RoutingContext;
 

@@ -1,10 +1,10 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.builtin.BuiltInMarker;
-import io.rafty.vertx.http.dns.ResolvConf;
-import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.options.HostNames;
+import io.rafty.vertx.internal.options.Addresses;
+import io.rafty.vertx.internal.options.HostNames;
+import io.rafty.vertx.internal.transport.dns.ResolvConf;
+import io.rafty.vertx.internal.util.BuiltInMarker;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;

@@ -1,11 +1,11 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.conditions.HealthConditionKind;
-import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LogLines;
-import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.safecalls.ShellWord;
+import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.internal.node.LogLines;
+import io.rafty.vertx.internal.node.loop.LocalNode;
+import io.rafty.vertx.internal.util.ShellWord;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.Printable;
-import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.internal.util.Failures;
 
 /**
  * A message or request cannot be understood. The exception says what is wrong, and for binary messages at which byte.

@@ -1,8 +1,8 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.Printable;
-import io.rafty.vertx.node.Env;
-import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.internal.util.ExceptionSafeCalls;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.http;
 
-import io.rafty.vertx.http.dns.CachedHost;
-import io.rafty.vertx.http.dns.NameLookup;
-import io.rafty.vertx.http.exchange.Dispatcher;
+import io.rafty.vertx.internal.transport.dns.CachedHost;
+import io.rafty.vertx.internal.transport.dns.NameLookup;
+import io.rafty.vertx.internal.transport.exchange.Dispatcher;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.http;
 
-import io.rafty.vertx.http.keys.KeyCheck;
-import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.internal.transport.security.KeyCheck;
+import io.rafty.vertx.internal.util.Failures;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.http;
 
-import io.rafty.vertx.options.Addresses;
+import io.rafty.vertx.internal.options.Addresses;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import java.util.Optional;

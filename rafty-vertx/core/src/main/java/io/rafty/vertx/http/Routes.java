@@ -1,7 +1,7 @@
 package io.rafty.vertx.http;
 
-import io.rafty.vertx.http.exchange.BodyReservations;
-import io.rafty.vertx.http.exchange.PausedBody;
+import io.rafty.vertx.internal.transport.exchange.BodyReservations;
+import io.rafty.vertx.internal.transport.exchange.PausedBody;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;

@@ -2,8 +2,8 @@ package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.SecurityOptions;
-import io.rafty.vertx.http.access.AccessRule;
-import io.rafty.vertx.http.exchange.PausedBody;
+import io.rafty.vertx.internal.transport.exchange.PausedBody;
+import io.rafty.vertx.internal.transport.security.AccessRule;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.SecurityOptions;
-import io.rafty.vertx.http.keys.KeyCheck;
-import io.rafty.vertx.http.keys.KeyFile;
+import io.rafty.vertx.internal.transport.security.KeyCheck;
+import io.rafty.vertx.internal.transport.security.KeyFile;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.input;
 
-import io.rafty.vertx.options.ShellSyntaxDetector;
+import io.rafty.vertx.internal.options.ShellSyntaxDetector;
 import java.io.File;
 import java.math.BigInteger;
 import java.util.List;

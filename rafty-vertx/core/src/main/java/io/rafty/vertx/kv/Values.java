@@ -1,6 +1,6 @@
 package io.rafty.vertx.kv;
 
-import io.rafty.vertx.memory.ObjectSizes;
+import io.rafty.vertx.internal.memory.ObjectSizes;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;

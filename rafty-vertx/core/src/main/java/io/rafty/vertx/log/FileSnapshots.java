@@ -1,8 +1,8 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.builtin.BuiltInMarker;
-import io.rafty.vertx.log.files.StorageLocation;
-import io.rafty.vertx.log.snapshots.SnapshotFolder;
+import io.rafty.vertx.internal.storage.StorageLocation;
+import io.rafty.vertx.internal.storage.snapshots.SnapshotFolder;
+import io.rafty.vertx.internal.util.BuiltInMarker;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;

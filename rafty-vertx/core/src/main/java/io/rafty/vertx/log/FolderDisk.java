@@ -1,13 +1,13 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.LogUnavailableException;
-import io.rafty.vertx.conditions.DiskFullException;
-import io.rafty.vertx.input.internal.FolderTypoDetector;
-import io.rafty.vertx.log.files.DescriptorReserve;
-import io.rafty.vertx.log.files.FolderLock;
-import io.rafty.vertx.log.files.LocalizedFileRenamer;
-import io.rafty.vertx.log.files.PrivateFiles;
-import io.rafty.vertx.log.segments.LegacyFormatDetector;
+import io.rafty.vertx.internal.health.conditions.DiskFullException;
+import io.rafty.vertx.internal.storage.DescriptorReserve;
+import io.rafty.vertx.internal.storage.FolderLock;
+import io.rafty.vertx.internal.storage.FolderTypoDetector;
+import io.rafty.vertx.internal.storage.LocalizedFileRenamer;
+import io.rafty.vertx.internal.storage.PrivateFiles;
+import io.rafty.vertx.internal.storage.segments.LegacyFormatDetector;
 import io.rafty.vertx.spi.DiskUsage;
 import io.vertx.core.Future;
 import java.io.EOFException;

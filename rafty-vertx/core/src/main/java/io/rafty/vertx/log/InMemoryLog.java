@@ -1,9 +1,9 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.builtin.BuiltInMarker;
-import io.rafty.vertx.entries.EncodedEntryList;
-import io.rafty.vertx.log.segments.ReadLimit;
-import io.rafty.vertx.log.segments.Storage;
+import io.rafty.vertx.internal.storage.entries.EncodedEntryList;
+import io.rafty.vertx.internal.storage.segments.ReadLimit;
+import io.rafty.vertx.internal.storage.segments.Storage;
+import io.rafty.vertx.internal.util.BuiltInMarker;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;

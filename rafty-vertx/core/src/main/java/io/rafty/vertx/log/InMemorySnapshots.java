@@ -1,6 +1,6 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.builtin.BuiltInMarker;
+import io.rafty.vertx.internal.util.BuiltInMarker;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;

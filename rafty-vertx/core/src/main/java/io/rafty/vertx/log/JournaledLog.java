@@ -1,13 +1,13 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.builtin.BuiltInMarker;
-import io.rafty.vertx.entries.EncodedEntryList;
-import io.rafty.vertx.log.journal.Backlog;
-import io.rafty.vertx.log.journal.JournalRecord;
-import io.rafty.vertx.log.segments.Damage;
-import io.rafty.vertx.log.segments.ReadLimit;
-import io.rafty.vertx.log.segments.StateRecord;
-import io.rafty.vertx.log.segments.Storage;
+import io.rafty.vertx.internal.storage.entries.EncodedEntryList;
+import io.rafty.vertx.internal.storage.journal.Backlog;
+import io.rafty.vertx.internal.storage.journal.JournalRecord;
+import io.rafty.vertx.internal.storage.segments.Damage;
+import io.rafty.vertx.internal.storage.segments.ReadLimit;
+import io.rafty.vertx.internal.storage.segments.StateRecord;
+import io.rafty.vertx.internal.storage.segments.Storage;
+import io.rafty.vertx.internal.util.BuiltInMarker;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.log.files.LocalizedFileRenamer;
+import io.rafty.vertx.internal.storage.LocalizedFileRenamer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

@@ -2,7 +2,7 @@ package io.rafty.vertx.log;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 
-import io.rafty.vertx.input.internal.FolderTypoDetector;
+import io.rafty.vertx.internal.storage.FolderTypoDetector;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

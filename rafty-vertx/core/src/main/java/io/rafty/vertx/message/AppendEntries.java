@@ -1,7 +1,7 @@
 package io.rafty.vertx.message;
 
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.internal.storage.entries.EncodedEntryList;
 import io.rafty.vertx.spi.LogEntry;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.rafty.vertx.message;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.internal.util.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;

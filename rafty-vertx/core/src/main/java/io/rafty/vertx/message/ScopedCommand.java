@@ -1,6 +1,6 @@
 package io.rafty.vertx.message;
 
-import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.internal.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 import java.util.OptionalLong;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.spi;
 
-import io.rafty.vertx.builtin.BuiltInMarker;
+import io.rafty.vertx.internal.util.BuiltInMarker;
 import io.vertx.core.Future;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package io.rafty.vertx.spi;
 
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
-import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.internal.util.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;

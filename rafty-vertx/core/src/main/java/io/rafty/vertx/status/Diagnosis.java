@@ -3,7 +3,7 @@ package io.rafty.vertx.status;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.internal.node.loop.LocalNode;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.status;
 
-import io.rafty.vertx.conditions.HealthConditionKind;
-import io.rafty.vertx.memory.StateQuotaSizes;
+import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
+import io.rafty.vertx.internal.memory.StateQuotaSizes;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.status;
 
-import io.rafty.vertx.conditions.HealthConditionKind;
-import io.rafty.vertx.quorum.Quorum;
+import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
+import io.rafty.vertx.internal.protocol.raft.Quorum;
 import java.util.Comparator;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.rafty.vertx.status;
 
 import io.rafty.vertx.NodeCondition;
-import io.rafty.vertx.conditions.HealthConditionKind;
-import io.rafty.vertx.report.MemberReport;
+import io.rafty.vertx.internal.health.MemberReport;
+import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.vertx.core.json.JsonObject;
 
 /**

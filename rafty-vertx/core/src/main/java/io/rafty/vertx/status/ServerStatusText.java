@@ -1,7 +1,7 @@
 package io.rafty.vertx.status;
 
-import io.rafty.vertx.conditions.HealthConditionKind;
-import io.rafty.vertx.safecalls.ShellWord;
+import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
+import io.rafty.vertx.internal.util.ShellWord;
 import io.rafty.vertx.status.ServerStatus.Condition;
 import java.util.Locale;
 

@@ -3,7 +3,7 @@ package io.rafty.vertx.status;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
-import io.rafty.vertx.quorum.Quorum;
+import io.rafty.vertx.internal.protocol.raft.Quorum;
 import java.util.List;
 import java.util.function.Predicate;
 

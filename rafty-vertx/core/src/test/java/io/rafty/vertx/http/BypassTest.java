@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.http.exchange.RaftCall;
-import io.rafty.vertx.http.link.PendingCall;
-import io.rafty.vertx.http.link.PendingRequestOrdering;
-import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.internal.transport.exchange.RaftCall;
+import io.rafty.vertx.internal.transport.link.PendingCall;
+import io.rafty.vertx.internal.transport.link.PendingRequestOrdering;
+import io.rafty.vertx.internal.transport.wire.Frames;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;

@@ -9,7 +9,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.http.HttpWorld.Answer;
-import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.internal.transport.wire.WireMessageType;
 import io.rafty.vertx.message.CommandResponse;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

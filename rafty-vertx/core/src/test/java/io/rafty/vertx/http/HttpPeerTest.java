@@ -10,7 +10,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.http.wire.WireLimits;
+import io.rafty.vertx.internal.transport.wire.WireLimits;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandResponse;

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
-import io.rafty.vertx.http.access.OpenAccessException;
-import io.rafty.vertx.http.exchange.RouteExchange;
-import io.rafty.vertx.http.wire.GroupName;
-import io.rafty.vertx.http.wire.WireMessageType;
-import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.internal.options.FixedLimits;
+import io.rafty.vertx.internal.transport.exchange.RouteExchange;
+import io.rafty.vertx.internal.transport.security.OpenAccessException;
+import io.rafty.vertx.internal.transport.wire.GroupName;
+import io.rafty.vertx.internal.transport.wire.WireMessageType;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.verticle.TestKeys;
 import io.vertx.core.Future;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.internal.transport.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.http.HttpMethod;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.Waiting;
-import io.rafty.vertx.http.exchange.ClientExchange;
-import io.rafty.vertx.http.exchange.RaftCall;
-import io.rafty.vertx.http.wire.FrameReader;
-import io.rafty.vertx.http.wire.Frames;
-import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.internal.transport.exchange.ClientExchange;
+import io.rafty.vertx.internal.transport.exchange.RaftCall;
+import io.rafty.vertx.internal.transport.wire.FrameReader;
+import io.rafty.vertx.internal.transport.wire.Frames;
+import io.rafty.vertx.internal.transport.wire.WireMessageType;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

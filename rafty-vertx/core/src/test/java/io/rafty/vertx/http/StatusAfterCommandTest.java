@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.http.exchange.MemoryLimit;
-import io.rafty.vertx.http.exchange.RouteCommands;
-import io.rafty.vertx.memory.HeapShare;
+import io.rafty.vertx.internal.memory.HeapShare;
+import io.rafty.vertx.internal.transport.exchange.MemoryLimit;
+import io.rafty.vertx.internal.transport.exchange.RouteCommands;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;

@@ -2,9 +2,9 @@ package io.rafty.vertx.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.rafty.vertx.http.exchange.MemoryLimit;
-import io.rafty.vertx.node.BulkWork;
-import io.rafty.vertx.node.HttpWork;
+import io.rafty.vertx.internal.node.BulkWork;
+import io.rafty.vertx.internal.node.HttpWork;
+import io.rafty.vertx.internal.transport.exchange.MemoryLimit;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;

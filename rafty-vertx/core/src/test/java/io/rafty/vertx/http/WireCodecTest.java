@@ -11,7 +11,7 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.http.Messages.Sample;
-import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.internal.transport.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.RequestVote;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.http.wire.FrameReader;
-import io.rafty.vertx.http.wire.Frames;
-import io.rafty.vertx.http.wire.WireVersion;
+import io.rafty.vertx.internal.transport.wire.FrameReader;
+import io.rafty.vertx.internal.transport.wire.Frames;
+import io.rafty.vertx.internal.transport.wire.WireVersion;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;

@@ -2,7 +2,7 @@ package io.rafty.vertx.input;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.rafty.vertx.options.Addresses;
+import io.rafty.vertx.internal.options.Addresses;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;

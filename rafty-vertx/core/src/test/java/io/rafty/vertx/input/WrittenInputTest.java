@@ -10,7 +10,7 @@ import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.MembershipChange;
-import io.rafty.vertx.input.internal.FolderTypoDetector;
+import io.rafty.vertx.internal.storage.FolderTypoDetector;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.vertx.core.buffer.Buffer;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.log.segments.Frame;
-import io.rafty.vertx.log.segments.SegmentHeader;
+import io.rafty.vertx.internal.storage.segments.Frame;
+import io.rafty.vertx.internal.storage.segments.SegmentHeader;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.log.files.FolderLock;
+import io.rafty.vertx.internal.storage.FolderLock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.log.files.FolderLock;
+import io.rafty.vertx.internal.storage.FolderLock;
 import java.nio.file.Path;
 
 /** A process that locks the folder of a log, reports that, and ends when its input ends. */

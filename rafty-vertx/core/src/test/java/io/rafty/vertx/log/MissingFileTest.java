@@ -3,7 +3,7 @@ package io.rafty.vertx.log;
 import static io.rafty.vertx.Waiting.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.rafty.vertx.log.segments.SegmentHeader;
+import io.rafty.vertx.internal.storage.segments.SegmentHeader;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;

@@ -4,7 +4,7 @@ import static io.rafty.vertx.Waiting.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.log.segments.SegmentHeader;
+import io.rafty.vertx.internal.storage.segments.SegmentHeader;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;

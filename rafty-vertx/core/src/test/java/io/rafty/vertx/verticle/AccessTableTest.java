@@ -13,7 +13,7 @@ import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.http.WireCodec;
-import io.rafty.vertx.http.access.OpenAccessException;
+import io.rafty.vertx.internal.transport.security.OpenAccessException;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.verticle.AccessSetup.Caller;
 import io.rafty.vertx.verticle.AccessSetup.Hosting;

@@ -18,7 +18,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.WrittenLog;
-import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.internal.util.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

@@ -19,7 +19,7 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.TypedStateMachine;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.http.HttpPeers;
-import io.rafty.vertx.http.wire.CommandNumber;
+import io.rafty.vertx.internal.transport.wire.CommandNumber;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.RequestVote;

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.rafty.vertx.cluster.ClusterOverview;
 import io.rafty.vertx.cluster.RaftClusterManager;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Optional;

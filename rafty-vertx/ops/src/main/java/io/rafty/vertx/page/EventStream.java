@@ -1,8 +1,8 @@
 package io.rafty.vertx.page;
 
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.http.events.ServerSentEvents;
-import io.rafty.vertx.http.events.SharedMessage;
+import io.rafty.vertx.internal.transport.exchange.ServerSentEvents;
+import io.rafty.vertx.internal.transport.exchange.SharedMessage;
 import io.vertx.core.Context;
 import io.vertx.ext.web.RoutingContext;
 import java.util.function.Consumer;

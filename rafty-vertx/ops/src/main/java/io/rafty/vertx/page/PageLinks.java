@@ -2,7 +2,7 @@ package io.rafty.vertx.page;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
-import io.rafty.vertx.report.MemberReport;
+import io.rafty.vertx.internal.health.MemberReport;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 import java.util.Optional;

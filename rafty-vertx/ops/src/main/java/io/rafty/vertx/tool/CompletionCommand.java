@@ -1,7 +1,7 @@
 package io.rafty.vertx.tool;
 
-import io.rafty.vertx.tool.terminal.ExitCode;
-import io.rafty.vertx.tool.terminal.ToolException;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ToolException;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

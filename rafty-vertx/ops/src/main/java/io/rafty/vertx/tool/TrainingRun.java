@@ -2,8 +2,8 @@ package io.rafty.vertx.tool;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
-import io.rafty.vertx.tool.terminal.Format;
-import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.internal.terminal.Format;
+import io.rafty.vertx.tool.internal.terminal.ToolContext;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.concurrent.TimeUnit;

@@ -17,7 +17,7 @@ import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.Waiting;
-import io.rafty.vertx.divergence.CommandOutcomeChecksum;
+import io.rafty.vertx.internal.health.CommandOutcomeChecksum;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.service.Cell;

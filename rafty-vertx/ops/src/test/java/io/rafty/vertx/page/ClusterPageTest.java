@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
-import io.rafty.vertx.http.events.SlowReaders;
+import io.rafty.vertx.internal.transport.exchange.SlowReaders;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftyVersion;
-import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

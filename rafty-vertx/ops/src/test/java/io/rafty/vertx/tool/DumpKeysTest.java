@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
-import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.math.BigDecimal;

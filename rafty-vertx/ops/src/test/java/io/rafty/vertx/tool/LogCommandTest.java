@@ -10,7 +10,7 @@ import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
-import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

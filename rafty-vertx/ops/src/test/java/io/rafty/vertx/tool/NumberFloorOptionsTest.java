@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.SourceFile;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.tool.folder.AuditLog;
-import io.rafty.vertx.tool.terminal.ExitCode;
-import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.internal.folder.AuditLog;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ToolContext;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.rafty.vertx.tool;
 
 import static io.rafty.vertx.Waiting.until;
 
-import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.rafty.vertx.tool;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

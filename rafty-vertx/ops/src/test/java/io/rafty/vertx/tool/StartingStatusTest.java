@@ -9,7 +9,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.status.Diagnosis;
-import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;

@@ -19,7 +19,7 @@ import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
-import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;

@@ -1,10 +1,10 @@
 package io.rafty.vertx.service;
 
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import io.rafty.vertx.service.TransactionAdmission.Transaction;
-import io.rafty.vertx.service.json.UnreachedVersionException;
-import io.rafty.vertx.service.state.ChangedContent;
-import io.rafty.vertx.service.state.StateStore;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.service.internal.json.UnreachedVersionException;
+import io.rafty.vertx.service.internal.state.ChangedContent;
+import io.rafty.vertx.service.internal.state.StateStore;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.internal.json.Json;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

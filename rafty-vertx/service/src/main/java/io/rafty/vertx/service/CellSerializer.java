@@ -2,9 +2,9 @@ package io.rafty.vertx.service;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import io.rafty.vertx.service.json.RoundTripCopy;
-import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.service.json.TypeSerializers;
+import io.rafty.vertx.service.internal.json.RoundTripCopy;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
+import io.rafty.vertx.service.internal.json.TypeSerializers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.node.Env;
-import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.service.loop.BlockedConsumerException;
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.internal.util.ExceptionSafeCalls;
+import io.rafty.vertx.service.internal.loop.BlockedConsumerException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.http.exchange.ErrorBodyOverride;
-import io.rafty.vertx.memory.HeapUsage;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.memory.HeapUsage;
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.internal.transport.exchange.ErrorBodyOverride;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.web.RoutingContext;

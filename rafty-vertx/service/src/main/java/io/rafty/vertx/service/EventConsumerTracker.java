@@ -1,13 +1,13 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.node.Env;
-import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.service.json.ValueHooks;
-import io.rafty.vertx.service.loop.ConsumerRun;
-import io.rafty.vertx.service.loop.PendingBackgroundWork;
-import io.rafty.vertx.transaction.UnreadableEventException;
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.internal.spi.UnreadableEventException;
+import io.rafty.vertx.service.internal.json.Json;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
+import io.rafty.vertx.service.internal.json.ValueHooks;
+import io.rafty.vertx.service.internal.loop.ConsumerRun;
+import io.rafty.vertx.service.internal.loop.PendingBackgroundWork;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

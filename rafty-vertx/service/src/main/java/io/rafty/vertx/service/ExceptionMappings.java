@@ -2,7 +2,7 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RaftException;
-import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.internal.util.ExceptionSafeCalls;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

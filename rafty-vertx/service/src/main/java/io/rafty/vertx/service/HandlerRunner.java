@@ -1,9 +1,9 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.OverloadCause;
-import io.rafty.vertx.service.loop.HandlerLimits;
-import io.rafty.vertx.service.state.StatementLimit;
-import io.rafty.vertx.service.state.StatementLimitError;
+import io.rafty.vertx.service.internal.loop.HandlerLimits;
+import io.rafty.vertx.service.internal.state.StatementLimit;
+import io.rafty.vertx.service.internal.state.StatementLimitError;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.state.IndexDefinition;
-import io.rafty.vertx.service.state.IndexScan;
+import io.rafty.vertx.service.internal.state.IndexDefinition;
+import io.rafty.vertx.service.internal.state.IndexScan;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.state.IndexScan;
+import io.rafty.vertx.service.internal.state.IndexScan;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;

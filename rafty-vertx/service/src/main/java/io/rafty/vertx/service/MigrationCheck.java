@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.Schema;
-import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.internal.json.Schema;
+import io.rafty.vertx.service.internal.state.StateStore;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

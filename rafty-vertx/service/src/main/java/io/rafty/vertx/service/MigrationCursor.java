@@ -1,8 +1,8 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.state.CollectionTraversal;
-import io.rafty.vertx.service.state.StateStore;
-import io.rafty.vertx.service.state.UnstorableException;
+import io.rafty.vertx.service.internal.state.CollectionTraversal;
+import io.rafty.vertx.service.internal.state.StateStore;
+import io.rafty.vertx.service.internal.state.UnstorableException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.loop.ServiceSummary.MigrationRun;
+import io.rafty.vertx.service.internal.loop.ServiceSummary.MigrationRun;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.HttpJson;
-import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.service.json.TypeSerializers;
+import io.rafty.vertx.service.internal.json.HttpJson;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
+import io.rafty.vertx.service.internal.json.TypeSerializers;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Type;
 

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.safecalls.Failures;
+import io.rafty.vertx.internal.util.Failures;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

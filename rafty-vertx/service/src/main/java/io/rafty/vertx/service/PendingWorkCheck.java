@@ -1,13 +1,13 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.InvalidInputException;
-import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.RereadException;
-import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.service.json.UnknownJsonNameException;
-import io.rafty.vertx.service.json.ValueHooks;
-import io.rafty.vertx.service.loop.UnreadableData;
-import io.rafty.vertx.transaction.UnreadableEventException;
+import io.rafty.vertx.internal.spi.UnreadableEventException;
+import io.rafty.vertx.service.internal.json.InvalidInputException;
+import io.rafty.vertx.service.internal.json.Json;
+import io.rafty.vertx.service.internal.json.RereadException;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
+import io.rafty.vertx.service.internal.json.UnknownJsonNameException;
+import io.rafty.vertx.service.internal.json.ValueHooks;
+import io.rafty.vertx.service.internal.loop.UnreadableData;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.builtin.NumberSource;
+import io.rafty.vertx.internal.spi.NumberSource;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.PolymorphicSerializer;
-import io.rafty.vertx.service.json.TypeSerializers;
+import io.rafty.vertx.service.internal.json.PolymorphicSerializer;
+import io.rafty.vertx.service.internal.json.TypeSerializers;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.SkippedChecks;
-import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.internal.json.SkippedChecks;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.service.json.InvalidInputException;
+import io.rafty.vertx.service.internal.json.InvalidInputException;
 import io.vertx.core.json.JsonObject;
 
 /**

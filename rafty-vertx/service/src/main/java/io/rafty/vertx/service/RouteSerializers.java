@@ -1,9 +1,9 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.node.Env;
-import io.rafty.vertx.service.json.RuntimeTypeSerializer;
-import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.service.json.TypeSerializers;
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.service.internal.json.RuntimeTypeSerializer;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
+import io.rafty.vertx.service.internal.json.TypeSerializers;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

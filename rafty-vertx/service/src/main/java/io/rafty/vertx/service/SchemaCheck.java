@@ -1,13 +1,13 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.DeclaredSchema;
-import io.rafty.vertx.service.json.OldDataDefaults;
-import io.rafty.vertx.service.json.Schema;
-import io.rafty.vertx.service.json.SchemaComparison;
-import io.rafty.vertx.service.loop.SchemaStatus;
-import io.rafty.vertx.service.loop.ServiceSummary;
-import io.rafty.vertx.transaction.IncompatibleCodeException;
-import io.rafty.vertx.transaction.RemovedNames;
+import io.rafty.vertx.internal.spi.IncompatibleCodeException;
+import io.rafty.vertx.internal.spi.RemovedNames;
+import io.rafty.vertx.service.internal.json.DeclaredSchema;
+import io.rafty.vertx.service.internal.json.OldDataDefaults;
+import io.rafty.vertx.service.internal.json.Schema;
+import io.rafty.vertx.service.internal.json.SchemaComparison;
+import io.rafty.vertx.service.internal.loop.SchemaStatus;
+import io.rafty.vertx.service.internal.loop.ServiceSummary;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;

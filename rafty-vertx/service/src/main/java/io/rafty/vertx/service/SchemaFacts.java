@@ -1,6 +1,6 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.FieldFacts;
+import io.rafty.vertx.service.internal.json.FieldFacts;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.FieldFacts;
-import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.Schema;
-import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.internal.json.FieldFacts;
+import io.rafty.vertx.service.internal.json.Json;
+import io.rafty.vertx.service.internal.json.Schema;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.http.IdempotencyKey;
-import io.rafty.vertx.http.exchange.RouteCommands;
+import io.rafty.vertx.internal.transport.exchange.RouteCommands;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;

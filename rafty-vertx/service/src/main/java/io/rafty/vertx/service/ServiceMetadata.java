@@ -2,11 +2,11 @@ package io.rafty.vertx.service;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.rafty.vertx.ChangePage;
-import io.rafty.vertx.memory.ObjectSizes;
-import io.rafty.vertx.service.json.Schema;
-import io.rafty.vertx.service.json.SnapshotLayout;
-import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.service.state.FrozenMapReader;
+import io.rafty.vertx.internal.memory.ObjectSizes;
+import io.rafty.vertx.service.internal.json.Schema;
+import io.rafty.vertx.service.internal.json.SnapshotLayout;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
+import io.rafty.vertx.service.internal.state.FrozenMapReader;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.service;
 
 import com.fasterxml.jackson.core.JsonParser;
-import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.internal.json.Json;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.SerializationSettings;
-import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.service.json.TypeSerializers;
-import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.internal.json.SerializationSettings;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
+import io.rafty.vertx.service.internal.json.TypeSerializers;
+import io.rafty.vertx.service.internal.state.StateStore;
 import java.lang.reflect.AnnotatedElement;
 import java.util.HashSet;
 import java.util.List;

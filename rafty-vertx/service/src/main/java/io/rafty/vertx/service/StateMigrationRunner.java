@@ -1,13 +1,13 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.service.loop.PendingBackgroundWork;
-import io.rafty.vertx.service.state.CollectionTraversal;
-import io.rafty.vertx.service.state.EntryTooLargeException;
-import io.rafty.vertx.service.state.StateStore;
-import io.rafty.vertx.service.state.StatementLimitError;
-import io.rafty.vertx.service.state.UnstorableException;
+import io.rafty.vertx.internal.util.ExceptionSafeCalls;
+import io.rafty.vertx.service.internal.loop.PendingBackgroundWork;
+import io.rafty.vertx.service.internal.state.CollectionTraversal;
+import io.rafty.vertx.service.internal.state.EntryTooLargeException;
+import io.rafty.vertx.service.internal.state.StateStore;
+import io.rafty.vertx.service.internal.state.StatementLimitError;
+import io.rafty.vertx.service.internal.state.UnstorableException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.service.json.UnknownJsonNameException;
-import io.rafty.vertx.service.json.UnreachedVersionException;
-import io.rafty.vertx.service.json.ValueHooks;
-import io.rafty.vertx.service.state.CollectionAccessBlocker;
-import io.rafty.vertx.service.state.StatementLimit;
-import io.rafty.vertx.service.state.UnstorableException;
+import io.rafty.vertx.internal.util.ExceptionSafeCalls;
+import io.rafty.vertx.service.internal.json.Json;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
+import io.rafty.vertx.service.internal.json.UnknownJsonNameException;
+import io.rafty.vertx.service.internal.json.UnreachedVersionException;
+import io.rafty.vertx.service.internal.json.ValueHooks;
+import io.rafty.vertx.service.internal.state.CollectionAccessBlocker;
+import io.rafty.vertx.service.internal.state.StatementLimit;
+import io.rafty.vertx.service.internal.state.UnstorableException;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;

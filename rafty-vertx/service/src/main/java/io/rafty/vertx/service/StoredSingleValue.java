@@ -1,6 +1,6 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.state.SingleValueView;
+import io.rafty.vertx.service.internal.state.SingleValueView;
 import java.util.Objects;
 
 /** A {@link Cell} in the state of {@link Service#create}. */

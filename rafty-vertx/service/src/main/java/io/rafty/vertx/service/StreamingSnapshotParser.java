@@ -1,8 +1,8 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.internal.util.ExceptionSafeCalls;
+import io.rafty.vertx.service.internal.json.Json;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

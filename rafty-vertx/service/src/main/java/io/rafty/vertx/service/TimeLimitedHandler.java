@@ -1,6 +1,6 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.loop.PendingBackgroundWork;
+import io.rafty.vertx.service.internal.loop.PendingBackgroundWork;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Objects;

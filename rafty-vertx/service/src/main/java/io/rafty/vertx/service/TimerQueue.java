@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.OverloadCause;
-import io.rafty.vertx.service.loop.TimerStatus;
+import io.rafty.vertx.service.internal.loop.TimerStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.service.TimerQueue.Due;
-import io.rafty.vertx.service.loop.BacklogLimit;
-import io.rafty.vertx.service.loop.HandlerLimits;
-import io.rafty.vertx.service.loop.WorkKind;
-import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.internal.loop.BacklogLimit;
+import io.rafty.vertx.service.internal.loop.HandlerLimits;
+import io.rafty.vertx.service.internal.loop.WorkKind;
+import io.rafty.vertx.service.internal.state.StateStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.protocol.raft.Invariant;
-import io.rafty.vertx.service.state.StateChange;
-import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.internal.protocol.raft.Invariant;
+import io.rafty.vertx.service.internal.state.StateChange;
+import io.rafty.vertx.service.internal.state.StateStore;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.SerializationSettings;
-import io.rafty.vertx.service.json.TypeSerializers;
+import io.rafty.vertx.service.internal.json.SerializationSettings;
+import io.rafty.vertx.service.internal.json.TypeSerializers;
 import java.util.Objects;
 import java.util.function.Function;
 

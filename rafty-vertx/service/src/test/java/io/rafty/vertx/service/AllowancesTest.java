@@ -3,9 +3,9 @@ package io.rafty.vertx.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.service.loop.BacklogLimit;
-import io.rafty.vertx.service.loop.HandlerLimits;
-import io.rafty.vertx.service.loop.WorkKind;
+import io.rafty.vertx.service.internal.loop.BacklogLimit;
+import io.rafty.vertx.service.internal.loop.HandlerLimits;
+import io.rafty.vertx.service.internal.loop.WorkKind;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Golden;
-import io.rafty.vertx.service.dump.ServiceDump;
-import io.rafty.vertx.service.dump.StatePath;
+import io.rafty.vertx.service.internal.dump.ServiceDump;
+import io.rafty.vertx.service.internal.dump.StatePath;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.service.loop.BacklogLimit;
-import io.rafty.vertx.service.loop.HandlerLimits;
-import io.rafty.vertx.service.loop.PendingBackgroundWork.MigrationState;
-import io.rafty.vertx.service.loop.WorkKind;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
+import io.rafty.vertx.service.internal.loop.BacklogLimit;
+import io.rafty.vertx.service.internal.loop.HandlerLimits;
+import io.rafty.vertx.service.internal.loop.PendingBackgroundWork.MigrationState;
+import io.rafty.vertx.service.internal.loop.WorkKind;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.memory.HeapMeter;
-import io.rafty.vertx.memory.HeapUsage;
-import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.internal.memory.HeapMeter;
+import io.rafty.vertx.internal.memory.HeapUsage;
+import io.rafty.vertx.service.internal.json.Json;
+import io.rafty.vertx.service.internal.json.TypeSerializer;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

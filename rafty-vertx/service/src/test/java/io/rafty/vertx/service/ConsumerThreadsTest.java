@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.node.Env;
-import io.rafty.vertx.service.loop.BlockedConsumerException;
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.service.internal.loop.BlockedConsumerException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

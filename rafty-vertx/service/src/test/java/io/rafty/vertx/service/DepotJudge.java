@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import io.rafty.vertx.service.Depot.Area;
 import io.rafty.vertx.service.Depot.Duty;
 import io.rafty.vertx.service.Depot.Growth;
@@ -14,7 +15,6 @@ import io.rafty.vertx.service.Depot.Work;
 import io.rafty.vertx.service.DepotLimits.Quota;
 import io.rafty.vertx.service.DepotModel.Timer;
 import io.rafty.vertx.service.DepotServer.Footprint;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.json.JsonArray;
 import java.util.Collections;
 import java.util.List;

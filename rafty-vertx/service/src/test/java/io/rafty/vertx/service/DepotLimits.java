@@ -1,8 +1,8 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.loop.BacklogLimit;
-import io.rafty.vertx.service.loop.HandlerLimits;
-import io.rafty.vertx.service.loop.WorkKind;
+import io.rafty.vertx.service.internal.loop.BacklogLimit;
+import io.rafty.vertx.service.internal.loop.HandlerLimits;
+import io.rafty.vertx.service.internal.loop.WorkKind;
 import java.util.random.RandomGenerator;
 
 /** The limits of the {@link Depot}. A seed draws their sizes, and changes during its run how full the voters are. */

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StatePairs;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import io.rafty.vertx.service.DepotLimits.Quota;
 import io.rafty.vertx.service.ServiceStates.Activity;
 import io.rafty.vertx.service.ServiceStates.Observation;
-import io.rafty.vertx.service.loop.PendingBackgroundWork.ConsumerState;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.service.internal.loop.PendingBackgroundWork.ConsumerState;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;

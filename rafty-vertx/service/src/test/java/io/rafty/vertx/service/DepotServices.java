@@ -6,7 +6,7 @@ import io.rafty.vertx.service.Depot.State;
 import io.rafty.vertx.service.Depot.Task;
 import io.rafty.vertx.service.Depot.Work;
 import io.rafty.vertx.service.ServiceStates.Activity;
-import io.rafty.vertx.service.state.StatementLimitError;
+import io.rafty.vertx.service.internal.state.StatementLimitError;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;

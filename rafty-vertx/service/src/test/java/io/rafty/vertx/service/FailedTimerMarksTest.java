@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.Golden;
-import io.rafty.vertx.service.dump.ServiceDump;
-import io.rafty.vertx.service.dump.StatePath;
-import io.rafty.vertx.service.loop.TimerStatus;
-import io.rafty.vertx.service.state.StatementLimitError;
+import io.rafty.vertx.service.internal.dump.ServiceDump;
+import io.rafty.vertx.service.internal.dump.StatePath;
+import io.rafty.vertx.service.internal.loop.TimerStatus;
+import io.rafty.vertx.service.internal.state.StatementLimitError;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.service.loop.IndexStatus;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
+import io.rafty.vertx.service.internal.loop.IndexStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

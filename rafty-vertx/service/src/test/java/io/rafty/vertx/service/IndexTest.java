@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RaftException;
-import io.rafty.vertx.service.loop.IndexStatus;
+import io.rafty.vertx.service.internal.loop.IndexStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

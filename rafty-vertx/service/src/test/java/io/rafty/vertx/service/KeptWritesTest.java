@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.service.loop.HandlerLimits;
+import io.rafty.vertx.service.internal.loop.HandlerLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.service.json.InvalidInputException;
+import io.rafty.vertx.service.internal.json.InvalidInputException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.OverloadCause;
-import io.rafty.vertx.service.loop.TimerStatus;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
+import io.rafty.vertx.service.internal.loop.TimerStatus;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

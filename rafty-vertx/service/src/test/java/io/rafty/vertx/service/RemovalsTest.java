@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.service.loop.ServiceSummary;
+import io.rafty.vertx.service.internal.loop.ServiceSummary;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Locale;

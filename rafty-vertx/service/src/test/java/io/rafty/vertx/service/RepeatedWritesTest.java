@@ -2,8 +2,8 @@ package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.rafty.vertx.memory.StateQuotaSizes;
-import io.rafty.vertx.service.loop.HandlerLimits;
+import io.rafty.vertx.internal.memory.StateQuotaSizes;
+import io.rafty.vertx.service.internal.loop.HandlerLimits;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

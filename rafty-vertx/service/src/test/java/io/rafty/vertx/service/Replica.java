@@ -1,10 +1,10 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.service.loop.ConsumerRun;
-import io.rafty.vertx.service.loop.PendingBackgroundWork;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
-import io.rafty.vertx.transaction.EarlyRefusal;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
+import io.rafty.vertx.internal.spi.EarlyRefusal;
+import io.rafty.vertx.service.internal.loop.ConsumerRun;
+import io.rafty.vertx.service.internal.loop.PendingBackgroundWork;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;

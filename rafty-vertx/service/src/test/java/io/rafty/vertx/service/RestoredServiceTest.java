@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.service.loop.ConsumerRun;
+import io.rafty.vertx.service.internal.loop.ConsumerRun;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

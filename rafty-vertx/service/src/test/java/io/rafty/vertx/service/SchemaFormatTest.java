@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Golden;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.service.loop.TransactionalMachine;
-import io.rafty.vertx.session.SessionMachine;
+import io.rafty.vertx.internal.session.SessionMachine;
+import io.rafty.vertx.service.internal.loop.TransactionalMachine;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Future;

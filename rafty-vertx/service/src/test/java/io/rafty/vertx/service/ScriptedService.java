@@ -3,7 +3,7 @@ package io.rafty.vertx.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

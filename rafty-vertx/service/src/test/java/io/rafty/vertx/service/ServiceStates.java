@@ -2,8 +2,8 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.Internals;
 import io.rafty.vertx.StatePairs;
-import io.rafty.vertx.service.loop.HandlerLimits;
-import io.rafty.vertx.service.loop.WorkKind;
+import io.rafty.vertx.service.internal.loop.HandlerLimits;
+import io.rafty.vertx.service.internal.loop.WorkKind;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;

@@ -9,7 +9,7 @@ import io.rafty.vertx.ChangePage;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.transaction.WrongStateMachineKindException;
+import io.rafty.vertx.internal.spi.WrongStateMachineKindException;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import io.rafty.vertx.service.RandomHandler.Tree;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;

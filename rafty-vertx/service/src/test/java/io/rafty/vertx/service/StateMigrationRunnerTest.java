@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.service.loop.PendingBackgroundWork;
+import io.rafty.vertx.internal.util.ExceptionSafeCalls;
+import io.rafty.vertx.service.internal.loop.PendingBackgroundWork;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;

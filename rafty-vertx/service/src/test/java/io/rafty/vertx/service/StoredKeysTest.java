@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.transaction.IncompatibleCodeException;
+import io.rafty.vertx.internal.spi.IncompatibleCodeException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.math.BigDecimal;

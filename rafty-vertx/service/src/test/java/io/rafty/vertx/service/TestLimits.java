@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.loop.HandlerLimits;
-import io.rafty.vertx.service.loop.WorkKind;
+import io.rafty.vertx.service.internal.loop.HandlerLimits;
+import io.rafty.vertx.service.internal.loop.WorkKind;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import io.rafty.vertx.service.RandomHandler.Tree;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

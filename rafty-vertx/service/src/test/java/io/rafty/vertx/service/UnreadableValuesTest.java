@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
-import io.rafty.vertx.transaction.IncompatibleCodeException;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
+import io.rafty.vertx.internal.spi.IncompatibleCodeException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.service.loop.PendingBackgroundWork.MigrationState;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
-import io.rafty.vertx.transaction.EarlyRefusal;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
+import io.rafty.vertx.internal.spi.EarlyRefusal;
+import io.rafty.vertx.internal.util.ExceptionSafeCalls;
+import io.rafty.vertx.service.internal.loop.PendingBackgroundWork.MigrationState;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.rafty.vertx.service
 
 import com.fasterxml.jackson.annotation.JsonIgnore
 import com.fasterxml.jackson.annotation.JsonProperty
-import io.rafty.vertx.service.json.StrictRequestValidator
-import io.rafty.vertx.service.json.Json
-import io.rafty.vertx.service.json.TypeSerializer
+import io.rafty.vertx.service.internal.json.StrictRequestValidator
+import io.rafty.vertx.service.internal.json.Json
+import io.rafty.vertx.service.internal.json.TypeSerializer
 import io.vertx.core.buffer.Buffer
 import org.junit.jupiter.api.Assertions.assertEquals
 import org.junit.jupiter.api.Assertions.assertNull

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service
 
-import io.rafty.vertx.transaction.CommandHandlerOutcome
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome
 import io.vertx.core.buffer.Buffer
 import io.vertx.core.json.JsonObject
 import java.time.Instant

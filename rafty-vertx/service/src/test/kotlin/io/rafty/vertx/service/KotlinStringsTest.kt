@@ -3,7 +3,7 @@
 package io.rafty.vertx.service
 
 import com.fasterxml.jackson.annotation.JsonProperty
-import io.rafty.vertx.service.json.InvalidInputException
+import io.rafty.vertx.service.internal.json.InvalidInputException
 import io.vertx.core.Vertx
 import kotlin.time.Instant
 import kotlin.uuid.Uuid

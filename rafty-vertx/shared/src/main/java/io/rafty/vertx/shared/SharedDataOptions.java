@@ -1,10 +1,10 @@
 package io.rafty.vertx.shared;
 
-import static io.rafty.vertx.options.OptionBounds.require;
+import static io.rafty.vertx.internal.options.OptionBounds.require;
 
-import io.rafty.vertx.options.OptionTable;
-import io.rafty.vertx.shared.format.Bytes;
-import io.rafty.vertx.shared.format.Limits;
+import io.rafty.vertx.internal.options.OptionTable;
+import io.rafty.vertx.shared.internal.format.Bytes;
+import io.rafty.vertx.shared.internal.format.Limits;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;

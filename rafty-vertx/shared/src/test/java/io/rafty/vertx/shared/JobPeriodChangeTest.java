@@ -3,8 +3,8 @@ package io.rafty.vertx.shared;
 import static io.rafty.vertx.shared.JobServers.QUICK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.rafty.vertx.shared.format.Command;
-import io.rafty.vertx.shared.format.Condition;
+import io.rafty.vertx.shared.internal.format.Command;
+import io.rafty.vertx.shared.internal.format.Condition;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.shared.JobServers.Server;
 import io.rafty.vertx.shared.JobStatus.Outcome;
-import io.rafty.vertx.shared.jobs.JobDefinition;
+import io.rafty.vertx.shared.internal.jobs.JobDefinition;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;

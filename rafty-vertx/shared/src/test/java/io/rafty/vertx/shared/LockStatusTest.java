@@ -3,7 +3,7 @@ package io.rafty.vertx.shared;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.shared.LockStatus.Holder;
-import io.rafty.vertx.shared.locks.Locks;
+import io.rafty.vertx.shared.internal.locks.Locks;
 import io.vertx.core.Future;
 import java.util.List;
 import org.junit.jupiter.api.Test;

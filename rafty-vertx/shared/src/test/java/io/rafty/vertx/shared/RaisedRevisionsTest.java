@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Golden;
-import io.rafty.vertx.shared.format.Change;
-import io.rafty.vertx.shared.format.Command;
-import io.rafty.vertx.shared.format.Query;
-import io.rafty.vertx.shared.format.SharedReply;
-import io.rafty.vertx.shared.format.SharedReply.Status;
+import io.rafty.vertx.shared.internal.format.Change;
+import io.rafty.vertx.shared.internal.format.Command;
+import io.rafty.vertx.shared.internal.format.Query;
+import io.rafty.vertx.shared.internal.format.SharedReply;
+import io.rafty.vertx.shared.internal.format.SharedReply.Status;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;

@@ -3,12 +3,12 @@ package io.rafty.vertx.shared;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Depth;
-import io.rafty.vertx.shared.format.Capacity;
-import io.rafty.vertx.shared.format.Command;
-import io.rafty.vertx.shared.format.Condition;
-import io.rafty.vertx.shared.format.Query;
-import io.rafty.vertx.shared.format.QuotaCountedItem;
-import io.rafty.vertx.shared.format.SharedReply.Status;
+import io.rafty.vertx.shared.internal.format.Capacity;
+import io.rafty.vertx.shared.internal.format.Command;
+import io.rafty.vertx.shared.internal.format.Condition;
+import io.rafty.vertx.shared.internal.format.Query;
+import io.rafty.vertx.shared.internal.format.QuotaCountedItem;
+import io.rafty.vertx.shared.internal.format.SharedReply.Status;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.Map;

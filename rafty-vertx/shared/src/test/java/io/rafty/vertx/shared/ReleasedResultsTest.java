@@ -2,12 +2,12 @@ package io.rafty.vertx.shared;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.rafty.vertx.shared.format.Capacity;
-import io.rafty.vertx.shared.format.ClaimId;
-import io.rafty.vertx.shared.format.Command;
-import io.rafty.vertx.shared.format.Condition;
-import io.rafty.vertx.shared.format.Limits;
-import io.rafty.vertx.shared.format.SharedReply;
+import io.rafty.vertx.shared.internal.format.Capacity;
+import io.rafty.vertx.shared.internal.format.ClaimId;
+import io.rafty.vertx.shared.internal.format.Command;
+import io.rafty.vertx.shared.internal.format.Condition;
+import io.rafty.vertx.shared.internal.format.Limits;
+import io.rafty.vertx.shared.internal.format.SharedReply;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.shared.JobServers.Server;
-import io.rafty.vertx.shared.format.Limits;
+import io.rafty.vertx.shared.internal.format.Limits;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

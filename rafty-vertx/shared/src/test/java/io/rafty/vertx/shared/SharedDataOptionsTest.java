@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Manual;
 import io.rafty.vertx.OptionsTable;
-import io.rafty.vertx.options.OptionTable;
+import io.rafty.vertx.internal.options.OptionTable;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -3,11 +3,11 @@ package io.rafty.vertx.shared;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.node.PassingTime;
-import io.rafty.vertx.shared.access.LeaseKeeper;
-import io.rafty.vertx.shared.access.StateAccess;
-import io.rafty.vertx.shared.format.Condition;
-import io.rafty.vertx.shared.locks.Locks;
+import io.rafty.vertx.internal.node.PassingTime;
+import io.rafty.vertx.shared.internal.access.LeaseKeeper;
+import io.rafty.vertx.shared.internal.access.StateAccess;
+import io.rafty.vertx.shared.internal.format.Condition;
+import io.rafty.vertx.shared.internal.locks.Locks;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Proxy;

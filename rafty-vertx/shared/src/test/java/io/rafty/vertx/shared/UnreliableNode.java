@@ -6,7 +6,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

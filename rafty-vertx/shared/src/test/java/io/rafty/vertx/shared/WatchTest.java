@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Codec;
-import io.rafty.vertx.shared.access.StateAccess;
-import io.rafty.vertx.shared.format.Limits;
-import io.rafty.vertx.shared.maps.SharedMap;
+import io.rafty.vertx.shared.internal.access.StateAccess;
+import io.rafty.vertx.shared.internal.format.Limits;
+import io.rafty.vertx.shared.internal.maps.SharedMap;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;

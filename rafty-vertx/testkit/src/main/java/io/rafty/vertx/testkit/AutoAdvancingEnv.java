@@ -1,8 +1,8 @@
 package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.sim.SimClock;
-import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.testkit.internal.SimClock;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import java.util.random.RandomGenerator;
 

@@ -1,8 +1,8 @@
 package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.service.loop.ConsumerRun;
-import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.service.internal.loop.ConsumerRun;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -2,8 +2,8 @@ package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.conditions.HealthConditionKind;
-import io.rafty.vertx.service.loop.ServiceSummary;
+import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
+import io.rafty.vertx.service.internal.loop.ServiceSummary;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.vertx.core.Future;
 import java.time.Duration;

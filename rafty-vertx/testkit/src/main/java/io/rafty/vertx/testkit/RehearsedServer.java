@@ -4,7 +4,7 @@ import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.backup.BackupReader;
+import io.rafty.vertx.internal.storage.snapshots.BackupReader;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.FolderDisk;

@@ -1,14 +1,14 @@
 package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.service.loop.ConsumerRun;
-import io.rafty.vertx.service.loop.EventRetainingStateMachine;
-import io.rafty.vertx.service.loop.IndexStatus;
-import io.rafty.vertx.service.loop.PendingBackgroundWork;
-import io.rafty.vertx.service.loop.ServiceSummary;
-import io.rafty.vertx.service.loop.TimerStatus;
-import io.rafty.vertx.service.loop.UnreadableData;
-import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.service.internal.loop.ConsumerRun;
+import io.rafty.vertx.service.internal.loop.EventRetainingStateMachine;
+import io.rafty.vertx.service.internal.loop.IndexStatus;
+import io.rafty.vertx.service.internal.loop.PendingBackgroundWork;
+import io.rafty.vertx.service.internal.loop.ServiceSummary;
+import io.rafty.vertx.service.internal.loop.TimerStatus;
+import io.rafty.vertx.service.internal.loop.UnreadableData;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;

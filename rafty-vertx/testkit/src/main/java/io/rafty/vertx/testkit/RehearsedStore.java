@@ -1,7 +1,7 @@
 package io.rafty.vertx.testkit;
 
-import io.rafty.vertx.sim.SimEnv;
-import io.rafty.vertx.transaction.MeasuredStateMachine;
+import io.rafty.vertx.internal.spi.MeasuredStateMachine;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import java.util.random.RandomGenerator;
 
 /** Stands in for a key-value store in a rehearsal, and passes on its size, which counts toward the quota. */

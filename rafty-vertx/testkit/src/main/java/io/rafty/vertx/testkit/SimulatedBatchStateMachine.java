@@ -2,7 +2,7 @@ package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.BatchStateMachine;
 import io.rafty.vertx.CommandBatch;
-import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.DiskStateMachine;
-import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import java.util.random.RandomGenerator;
 

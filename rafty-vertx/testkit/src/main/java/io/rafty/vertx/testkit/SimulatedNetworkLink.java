@@ -1,9 +1,9 @@
 package io.rafty.vertx.testkit;
 
-import io.rafty.vertx.sim.Network;
-import io.rafty.vertx.sim.PeerRequestAdapter;
-import io.rafty.vertx.sim.PeerRequestType;
-import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.testkit.internal.Network;
+import io.rafty.vertx.testkit.internal.PeerRequestAdapter;
+import io.rafty.vertx.testkit.internal.PeerRequestType;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

@@ -2,10 +2,10 @@ package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.Alarm;
 import io.rafty.vertx.NodeState;
-import io.rafty.vertx.quorum.Quorum;
-import io.rafty.vertx.sim.Network;
-import io.rafty.vertx.sim.World;
-import io.rafty.vertx.sim.story.StoryEvent;
+import io.rafty.vertx.internal.protocol.raft.Quorum;
+import io.rafty.vertx.testkit.internal.Network;
+import io.rafty.vertx.testkit.internal.StoryEvent;
+import io.rafty.vertx.testkit.internal.World;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -54,17 +54,18 @@ class ArchitectureTest {
   @Tag("full")
   void classesOfOtherLayersAreFound() throws IOException {
     assertBroken(true, Layers.rules().toList(),
-      in(".protocol", "io.vertx.core.Future<?> a;", "Callable<?> a;", "File a;", "io.rafty.vertx.spi.Log a;",
-        "io.rafty.vertx.node.Env a;", "StateMachine a;", "Timer a;"),
-      in(".protocol.inner", "File a;", "Callable<?> a;"),
-      in(".node", "io.rafty.vertx.log.FileLog a;", "ConcurrentHashMap<?, ?> a;", "LinkedBlockingQueue<?> a;",
+      in(".internal.protocol", "io.vertx.core.Future<?> a;", "Callable<?> a;", "File a;", "io.rafty.vertx.spi.Log a;",
+        "io.rafty.vertx.internal.node.Env a;", "StateMachine a;", "Timer a;"),
+      in(".internal.protocol.inner", "File a;", "Callable<?> a;"),
+      in(".internal.node", "io.rafty.vertx.log.FileLog a;", "ConcurrentHashMap<?, ?> a;", "LinkedBlockingQueue<?> a;",
         "io.vertx.core.internal.ContextInternal a;", "List<io.rafty.vertx.http.HttpPeers[]> a;"),
-      in(".node.inner", "io.rafty.vertx.log.FileLog a;", "Semaphore a;"),
-      in(".log", "io.rafty.vertx.node.Env a;", "io.vertx.ext.web.Router a;"),
-      in(".log.segments", "io.rafty.vertx.log.FileLog a;", "io.rafty.vertx.log.journal.Backlog a;"),
-      in(".server", "io.rafty.vertx.log.segments.Storage a;"),
+      in(".internal.node.inner", "io.rafty.vertx.log.FileLog a;", "Semaphore a;"),
+      in(".log", "io.rafty.vertx.internal.node.Env a;", "io.vertx.ext.web.Router a;"),
+      in(".internal.storage.segments", "io.rafty.vertx.log.FileLog a;",
+        "io.rafty.vertx.internal.storage.journal.Backlog a;"),
+      in(".internal.server", "io.rafty.vertx.internal.storage.segments.Storage a;"),
       in(".http", "io.rafty.vertx.log.FileLog a;", "io.netty.buffer.ByteBuf a;"),
-      in(".kv", "io.rafty.vertx.node.Env a;"),
+      in(".kv", "io.rafty.vertx.internal.node.Env a;"),
       in(".health", "io.rafty.vertx.cluster.RaftClusterManager a;"),
       in(".cluster.internal.group", "io.rafty.vertx.cluster.internal.ClusterNode a;"),
       in(".unlisted", ""),
@@ -74,8 +75,8 @@ class ArchitectureTest {
   @Test
   @Tag("full")
   void constantsCastsAndLocalVariablesOfOtherLayersAreFound() throws IOException {
-    assertBroken(true, Layers.rules().toList(), in(".node",
-      "String a() { return io.rafty.vertx.http.wire.CommandNumber.HEADER; }",
+    assertBroken(true, Layers.rules().toList(), in(".internal.node",
+      "String a() { return io.rafty.vertx.internal.transport.wire.CommandNumber.HEADER; }",
       "Object a(Object b) { return (io.rafty.vertx.log.FileLog) b; }",
       "Object a() { io.rafty.vertx.log.FileLog b = null; return b; }"));
   }
@@ -84,11 +85,12 @@ class ArchitectureTest {
   @Tag("full")
   void classesOfARowAreAllowed() throws IOException {
     assertBroken(false, Layers.rules().toList(),
-      in(".protocol", "io.rafty.vertx.spi.LogEntry a;", "java.util.random.RandomGenerator a;",
+      in(".internal.protocol", "io.rafty.vertx.spi.LogEntry a;", "java.util.random.RandomGenerator a;",
         "io.vertx.core.buffer.Buffer a;", "RejectedException.Reason a;", "record A(int b) { } Runnable c = () -> { };"),
-      in(".node", "io.rafty.vertx.session.Envelope a;", "io.vertx.core.Future<?> a;"),
+      in(".internal.node", "io.rafty.vertx.internal.session.Envelope a;", "io.vertx.core.Future<?> a;"),
       in(".log", "java.nio.channels.FileChannel a;", "io.vertx.core.Future<?> a;"),
-      in(".log.journal", "io.rafty.vertx.log.Disk a;", "io.rafty.vertx.log.segments.Storage a;"),
+      in(".internal.storage.journal", "io.rafty.vertx.log.Disk a;",
+        "io.rafty.vertx.internal.storage.segments.Storage a;"),
       in(".http", "io.vertx.ext.web.Router a;", "io.netty.handler.codec.http.HttpHeaderNames a;"),
       in(".kv", "io.rafty.vertx.http.RaftRouter a;"));
   }
@@ -102,9 +104,9 @@ class ArchitectureTest {
     assertFound(Effects.RANDOMNESS, ".log", "new Random()", "new SplittableRandom()", "Math.random()",
       "ThreadLocalRandom.current()", "UUID.randomUUID()", "java.util.random.RandomGenerator.getDefault()",
       "new java.security.SecureRandom()", "(Runnable) () -> Collections.shuffle(List.of())");
-    assertFound(Effects.TIMERS, ".node.inner", "io.vertx.core.Vertx.vertx().setTimer(1, null)",
+    assertFound(Effects.TIMERS, ".internal.node.inner", "io.vertx.core.Vertx.vertx().setTimer(1, null)",
       "io.vertx.core.Vertx.vertx().setPeriodic(1, null)", "io.vertx.core.Vertx.vertx().timer(1)");
-    assertFound(Effects.ORDER, ".protocol.inner", "Map.of()", "Set.copyOf(null)", "List.copyOf(null)",
+    assertFound(Effects.ORDER, ".internal.protocol.inner", "Map.of()", "Set.copyOf(null)", "List.copyOf(null)",
       "java.util.stream.Collectors.toSet()");
     assertFound(Effects.LOGGERS, ".log", "System.getLogger(null)", "(System.Logger) new Object()", "System.out",
       "System.err", "(Runnable) new Error()::printStackTrace", "java.util.logging.Logger.getGlobal()",
@@ -119,7 +121,7 @@ class ArchitectureTest {
   @Test
   @Tag("full")
   void whatCanBeReplayedIsNoEffect() throws IOException {
-    assertBroken(false, Effects.rules().toList(), in(".protocol", "Object a = new Random(1);",
+    assertBroken(false, Effects.rules().toList(), in(".internal.protocol", "Object a = new Random(1);",
       "Object a = Arrays.copyOf(new int[0], 1);", "void a(Random b) { Collections.shuffle(List.of(), b); }",
       "String a = \"System.nanoTime()\";", "static class A extends RuntimeException { }"));
   }

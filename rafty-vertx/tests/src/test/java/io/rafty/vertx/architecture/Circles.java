@@ -19,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -36,10 +34,13 @@ final class Circles extends ArchCondition<JavaClass> {
   private static final Predicate<String> API = names(".* .spi.* .message.*");
 
   /**
-   * Each of these packages counts as one package together with its subpackages, because a type of the API cannot move
-   * into a subpackage. {@link Layers} checks the order within them.
+   * Each of these packages counts as one package together with its internals, because a type of the API cannot move
+   * there. {@link Layers} checks the order within them.
    */
-  private static final Pattern FAMILY = Pattern.compile("io\\.rafty\\.vertx\\.(http|log|shared|tool)(?=\\.)");
+  private static final Map<String, Predicate<String>> FAMILIES = Map.of(Uses.ROOT, API,
+    "http", names(".http.* .internal.transport.."),
+    "log", names(".log.* .internal.storage.* .internal.storage.(segments|snapshots|journal|verify).*"),
+    "shared", names(".shared.."), "tool", names(".tool.."));
 
   /**
    * The dependencies that compatibility makes unavoidable: a documented class cannot leave its package, and a
@@ -47,15 +48,15 @@ final class Circles extends ArchCondition<JavaClass> {
    */
   private static final List<Forced> FORCED = List.of(
     // These classes assemble a server from parts that use the options and types of the root package
-    new Forced(".(RaftVerticle|RaftGroups)", ".(node|log|http|server|input|groups).."),
+    new Forced(".(RaftVerticle|RaftGroups)", ".(log|http|input).* .internal.(node|storage|transport|server|groups).."),
     // This class also assembles such parts, and the ServiceLoader calls its constructor
     new Forced(".cluster.RaftClusterManager", ".cluster.internal.."),
     // The default method backup() makes its Backup with BackupStream.of
-    new Forced(".RaftNode", ".log.snapshots.BackupStream"),
+    new Forced(".RaftNode", ".internal.storage.snapshots.BackupStream"),
     // The default method ReplicatedMachine.lowestVersion() reads the reports of the members
-    new Forced(".StateMachineVersionReader", ".report.*"),
+    new Forced(".StateMachineVersionReader", ".internal.health.*"),
     // This record of the API must copy its List<LogEntry>, unless that list is an EncodedEntryList
-    new Forced(".message.AppendEntries", ".entries.EncodedEntryList"));
+    new Forced(".message.AppendEntries", ".internal.storage.entries.EncodedEntryList"));
 
   private final Map<List<String>, String> uses = new HashMap<>();
 
@@ -92,8 +93,8 @@ final class Circles extends ArchCondition<JavaClass> {
   }
 
   private static String packageOf(String name) {
-    Matcher family = FAMILY.matcher(name);
-    return API.test(name) ? Uses.ROOT : family.lookingAt() ? family.group() : name.substring(0, name.lastIndexOf('.'));
+    return FAMILIES.keySet().stream().filter(family -> FAMILIES.get(family).test(name)).findFirst()
+      .orElse(name.substring(0, name.lastIndexOf('.')));
   }
 
   @Override

@@ -22,27 +22,29 @@ final class Effects {
    * randomness from these classes.
    */
   private static final String ENVIRONMENT =
-    ".node.VertxEnv .cluster.RaftClusterManager .cluster.internal.HttpHost .tool.terminal.ToolContext";
+    ".internal.node.VertxEnv .cluster.RaftClusterManager .cluster.internal.HttpHost "
+      + ".tool.internal.terminal.ToolContext";
   /** The classes whose random values must be unpredictable, even for somebody who knows a seed. */
-  private static final String SECRETS = ".http.Handshake .http.dns.DnsExchange .client.RaftClient .session.KeyDigests";
+  private static final String SECRETS = ".http.Handshake .internal.transport.dns.DnsExchange .client.RaftClient "
+    + ".internal.session.KeyDigests";
   /** The class that serializes objects of any class, as Vert.x requires for the maps of a cluster manager. */
   private static final String ANY_OBJECT = ".cluster.internal.vertx.Serialization";
 
   /** The classes that use reflection to read the types that an application has declared. */
   private static final String RECORDS =
-    ".service.json.(TypeSerializers|ObjectSerializer|ClassLayout|KotlinClasses|Generics|FieldMembers"
+    ".service.internal.json.(TypeSerializers|ObjectSerializer|ClassLayout|KotlinClasses|Generics|FieldMembers"
     + "|JacksonAnnotations?|JacksonPlaces|ValueClasses|KotlinDefaults|SerializationSettings|PolymorphicSerializer) "
-    + ".service.json.(OrderedMap|ShownField|SkippedChecks) .service.RouteSerializers "
-    + ".session.StateMachineReuseDetector "
+    + ".service.internal.json.(OrderedMap|ShownField|SkippedChecks) .service.RouteSerializers "
+    + ".internal.session.StateMachineReuseDetector "
     + ".service.(ServiceTypeMetadata|CellSerializer|OutputType|RequestHandlerRegistry|Service) "
-    + ".service.state.(AllowedStateTypes|IndexKeys|StateCollectionSerializer)";
+    + ".service.internal.state.(AllowedStateTypes|IndexKeys|StateCollectionSerializer)";
 
   static final ArchRule CLOCK = noClasses().that(not(named(ENVIRONMENT)))
     .should().accessTargetWhere(member("java.lang.System.(nanoTime|currentTimeMillis).*|java.time.\\w+.now\\(.*"
       + "|java.time.Clock.system.*"))
     .as("only the environment reads a clock");
 
-  static final ArchRule HEAP = noClasses().that(not(named(".memory.HeapShare")))
+  static final ArchRule HEAP = noClasses().that(not(named(".internal.memory.HeapShare")))
     .should().accessTargetWhere(member("java.lang.Runtime.maxMemory.*"))
     .as("the heap is divided in one place");
 
@@ -53,26 +55,28 @@ final class Effects {
     .orShould(use("java.util.concurrent.ThreadLocalRandom"))
     .as("only the environment is random without a seed");
 
-  static final ArchRule TIMERS = noClasses().that(named(".node.. .protocol..").and(not(named(ENVIRONMENT))))
+  static final ArchRule TIMERS = noClasses().that(named(".internal.node.. "
+    + ".internal.protocol..").and(not(named(ENVIRONMENT))))
     .should().accessTargetWhere(member(".*\\.(setTimer|setPeriodic|timer)\\(.*"))
     .as("only the environment starts the timers of a node");
 
-  static final ArchRule PAUSES = noClasses().that(not(named(".node.LoopBudget")))
+  static final ArchRule PAUSES = noClasses().that(not(named(".internal.node.LoopBudget")))
     .should().accessTargetWhere(member(".*\\.afterNetwork\\(.*"))
     .as("only the budget of an event loop decides when work waits for the network");
 
   /** {@code Peers} and {@code RequestTable} are exempt, because they only react to a rejection for overload. */
   static final ArchRule OVERLOAD = noClasses()
-    .that(named(".node..").and(not(named(".node.admission.* ..(Peers|RequestTable)"))))
+    .that(named(".internal.node..").and(not(named(".internal.node.admission.* ..(Peers|RequestTable)"))))
     .should().accessTargetWhere(member(".*\\$Reason\\.OVERLOADED|.*\\.OverloadCause\\.LOAD"))
     .as("only one package decides that a node is overloaded");
 
-  static final ArchRule ORDER = noClasses().that(named(".protocol.."))
+  static final ArchRule ORDER = noClasses().that(named(".internal.protocol.."))
     .should().accessTargetWhere(member("java.util.((Set|Map|List).copyOf|(Set|Map).(of|ofEntries)"
       + "|stream.Collectors.(toSet|toUnmodifiableSet|toUnmodifiableMap))\\(.*"))
     .as("the protocol has no collection whose order differs from run to run");
 
-  static final ArchRule LOGGERS = noClasses().that(not(named(".node.VertxEnv .tool.* .tool.terminal.ToolContext")))
+  static final ArchRule LOGGERS = noClasses().that(not(named(".internal.node.VertxEnv .tool.* "
+    + ".tool.internal.terminal.ToolContext")))
     .should().accessTargetWhere(member("java.lang.System.(getLogger\\(.*|out|err)|.*\\.printStackTrace\\(.*"))
     .orShould(use("java.lang.System$Logger *..LoggerFactory java.util.logging.. org.slf4j.. org.apache.log*.."))
     .as("nothing bypasses the log lines of a node");
@@ -95,7 +99,7 @@ final class Effects {
     + "|ShownField|IndexMaintainer|StoredDataMonitor|OutdatedServerException|EarlyRefusal|MemberProbe|Reply) "
     + ".testkit.*";
 
-  static final ArchRule CAUSES = noClasses().that(not(named(".safecalls.Failures .Printable " + DIRECT_CAUSE)))
+  static final ArchRule CAUSES = noClasses().that(not(named(".internal.util.Failures .Printable " + DIRECT_CAUSE)))
     .should().accessTargetWhere(member(".*\\.(getCause|getSuppressed)\\(.*"))
     .as("causes are followed only through Failures, because they may form a cycle");
 
@@ -103,7 +107,7 @@ final class Effects {
     .should().accessTargetWhere(member("io.micrometer\\..*\\.(of|and|tags?)\\(.*java.lang.String.*"))
     .as("the labels of meters are made printable in one place");
 
-  static final ArchRule HASHES = noClasses().that(named(".service.json.(Set|Map|List)Serializer"))
+  static final ArchRule HASHES = noClasses().that(named(".service.internal.json.(Set|Map|List)Serializer"))
     .should(use("java.util.(HashSet|LinkedHashSet|LinkedHashMap)"))
     .as("decoded sets and maps come from KeyOrder, because a caller can choose hash codes");
 

@@ -21,7 +21,7 @@ final class Isolation {
 
   private static final String SERVICE = Uses.ROOT + ".service.";
   private static final String UNCOMMITTED = SERVICE + "UncommittedState";
-  private static final String STORE = SERVICE + "state.StateStore";
+  private static final String STORE = SERVICE + "internal.state.StateStore";
   private static final String WITHDRAWAL = "committedState";
   private static final String HIDING = "stateForQuery";
   /** The methods that only observe a service. Consumers, the change feed, the status and alarms call them. */

@@ -2,9 +2,9 @@ package io.rafty.vertx.client;
 
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.http.wire.RouteRequest;
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.internal.transport.wire.RouteRequest;
 import io.rafty.vertx.message.ClientCommand;
-import io.rafty.vertx.node.Env;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;

@@ -5,7 +5,7 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.Timing;
-import io.rafty.vertx.sim.PeerRequestType;
+import io.rafty.vertx.testkit.internal.PeerRequestType;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

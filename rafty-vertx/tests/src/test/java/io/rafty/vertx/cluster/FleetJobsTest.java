@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.shared.SharedDataOptions;
-import io.rafty.vertx.shared.jobs.JobDefinition;
+import io.rafty.vertx.shared.internal.jobs.JobDefinition;
 import io.rafty.vertx.sim.Coverage;
 import io.rafty.vertx.sim.SimJobs;
 import io.rafty.vertx.sim.Violation;

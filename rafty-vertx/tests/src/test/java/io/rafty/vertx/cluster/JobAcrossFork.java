@@ -3,7 +3,7 @@ package io.rafty.vertx.cluster;
 import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 
 import io.rafty.vertx.shared.JobRun;
-import io.rafty.vertx.shared.jobs.JobDefinition;
+import io.rafty.vertx.shared.internal.jobs.JobDefinition;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;

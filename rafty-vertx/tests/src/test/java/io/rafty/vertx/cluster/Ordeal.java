@@ -6,7 +6,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
-import io.rafty.vertx.sim.Network.Weather;
+import io.rafty.vertx.testkit.internal.Network.Weather;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,14 +2,14 @@ package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.log.ForwardingLog;
-import io.rafty.vertx.sim.SimEnv;
-import io.rafty.vertx.sim.World;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.rafty.vertx.testkit.internal.SimEnv;
+import io.rafty.vertx.testkit.internal.World;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

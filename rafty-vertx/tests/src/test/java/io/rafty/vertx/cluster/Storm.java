@@ -1,6 +1,6 @@
 package io.rafty.vertx.cluster;
 
-import io.rafty.vertx.sim.Network.Weather;
+import io.rafty.vertx.testkit.internal.Network.Weather;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.rafty.vertx.cost;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.sim.Network;
-import io.rafty.vertx.sim.SimClock;
-import io.rafty.vertx.sim.World;
 import io.rafty.vertx.sim.transport.Host;
+import io.rafty.vertx.testkit.internal.Network;
+import io.rafty.vertx.testkit.internal.SimClock;
+import io.rafty.vertx.testkit.internal.World;
 import io.vertx.core.Completable;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.cost;
 
 import io.rafty.vertx.log.Disk;
-import io.rafty.vertx.sim.World;
+import io.rafty.vertx.testkit.internal.World;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.explore;
 
-import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.internal.protocol.raft.Ready;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
 import java.util.ArrayList;

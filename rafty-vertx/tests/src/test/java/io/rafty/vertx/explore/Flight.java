@@ -1,7 +1,7 @@
 package io.rafty.vertx.explore;
 
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.internal.protocol.raft.Ready;
 
 /** A message or an answer in flight. Its text is its name in a trace. */
 sealed interface Flight {

@@ -1,7 +1,7 @@
 package io.rafty.vertx.explore;
 
-import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.internal.protocol.RaftCore;
+import io.rafty.vertx.internal.protocol.raft.Ready;
 import io.rafty.vertx.spi.LogEntry;
 import java.util.ArrayList;
 import java.util.HashMap;

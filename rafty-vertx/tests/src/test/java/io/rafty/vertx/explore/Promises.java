@@ -3,7 +3,7 @@ package io.rafty.vertx.explore;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.internal.protocol.raft.Ready;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.rafty.vertx.explore;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.internal.protocol.raft.Ready;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.explore;
 
 import io.rafty.vertx.MembershipChange;
-import io.rafty.vertx.entries.EntryPayload;
 import io.rafty.vertx.explore.Action.Kind;
+import io.rafty.vertx.internal.storage.entries.EntryPayload;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;

@@ -2,8 +2,8 @@ package io.rafty.vertx.fuzz;
 
 import io.rafty.vertx.Role;
 import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.sim.PeerRequestType;
-import io.rafty.vertx.sim.World;
+import io.rafty.vertx.testkit.internal.PeerRequestType;
+import io.rafty.vertx.testkit.internal.World;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;

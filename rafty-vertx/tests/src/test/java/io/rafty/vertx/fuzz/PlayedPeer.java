@@ -1,11 +1,11 @@
 package io.rafty.vertx.fuzz;
 
-import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Messages;
-import io.rafty.vertx.sim.PeerRequestAdapter;
-import io.rafty.vertx.sim.PeerRequestType;
+import io.rafty.vertx.internal.util.BuiltInMarker;
 import io.rafty.vertx.spi.Peer;
+import io.rafty.vertx.testkit.internal.PeerRequestAdapter;
+import io.rafty.vertx.testkit.internal.PeerRequestType;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

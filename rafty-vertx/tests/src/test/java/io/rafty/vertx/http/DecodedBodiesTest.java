@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
-import io.rafty.vertx.http.exchange.SmallShares;
+import io.rafty.vertx.internal.transport.exchange.SmallShares;
 import io.rafty.vertx.service.Cell;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;

@@ -3,11 +3,11 @@ package io.rafty.vertx.http;
 import static io.rafty.vertx.Waiting.await;
 import static io.rafty.vertx.Waiting.until;
 
-import io.rafty.vertx.http.exchange.MemoryLimit;
-import io.rafty.vertx.http.wire.Frames;
-import io.rafty.vertx.http.wire.RouteRequest;
-import io.rafty.vertx.http.wire.WireMessageType;
-import io.rafty.vertx.http.wire.WireVersion;
+import io.rafty.vertx.internal.transport.exchange.MemoryLimit;
+import io.rafty.vertx.internal.transport.wire.Frames;
+import io.rafty.vertx.internal.transport.wire.RouteRequest;
+import io.rafty.vertx.internal.transport.wire.WireMessageType;
+import io.rafty.vertx.internal.transport.wire.WireVersion;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.Http2Settings;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.http;
 
-import io.rafty.vertx.http.wire.FrameReader;
+import io.rafty.vertx.internal.transport.wire.FrameReader;
 import io.vertx.core.buffer.Buffer;
 
 /** Counts the messages in one direction of an exchange. */

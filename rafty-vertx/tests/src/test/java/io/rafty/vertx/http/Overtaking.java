@@ -1,10 +1,10 @@
 package io.rafty.vertx.http;
 
-import io.rafty.vertx.http.exchange.RaftCall;
-import io.rafty.vertx.http.link.PendingCall;
-import io.rafty.vertx.http.link.PendingRequestOrdering;
-import io.rafty.vertx.http.wire.Frames;
-import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.internal.transport.exchange.RaftCall;
+import io.rafty.vertx.internal.transport.link.PendingCall;
+import io.rafty.vertx.internal.transport.link.PendingRequestOrdering;
+import io.rafty.vertx.internal.transport.wire.Frames;
+import io.rafty.vertx.internal.transport.wire.WireMessageType;
 import io.vertx.core.Future;
 
 /** Lets a simulated peer decide which requests overtake others, by the same rule as a real peer. */

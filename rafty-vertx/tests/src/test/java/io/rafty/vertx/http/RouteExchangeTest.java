@@ -14,7 +14,7 @@ import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
-import io.rafty.vertx.http.exchange.RouteExchange;
+import io.rafty.vertx.internal.transport.exchange.RouteExchange;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Future;

@@ -5,11 +5,11 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.StatePairs;
 import io.rafty.vertx.http.RouteKind.Machine;
-import io.rafty.vertx.http.exchange.ConnectionLoad;
-import io.rafty.vertx.http.exchange.MemoryLimit;
-import io.rafty.vertx.http.exchange.RouteCommands;
-import io.rafty.vertx.memory.HeapUsage;
-import io.rafty.vertx.node.admission.RequestLimits;
+import io.rafty.vertx.internal.memory.HeapUsage;
+import io.rafty.vertx.internal.node.admission.RequestLimits;
+import io.rafty.vertx.internal.transport.exchange.ConnectionLoad;
+import io.rafty.vertx.internal.transport.exchange.MemoryLimit;
+import io.rafty.vertx.internal.transport.exchange.RouteCommands;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 

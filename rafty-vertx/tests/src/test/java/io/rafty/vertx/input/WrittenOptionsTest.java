@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.client.RaftClientOptions;
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.rafty.vertx.options.OptionKind;
+import io.rafty.vertx.internal.options.OptionKind;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;

@@ -1,12 +1,12 @@
 package io.rafty.vertx.kill;
 
+import io.rafty.vertx.internal.spi.MeasuredStateMachine;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.Step;
-import io.rafty.vertx.service.loop.TransactionalMachine;
-import io.rafty.vertx.transaction.MeasuredStateMachine;
+import io.rafty.vertx.service.internal.loop.TransactionalMachine;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

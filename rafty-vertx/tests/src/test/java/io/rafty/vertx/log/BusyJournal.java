@@ -1,6 +1,6 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Future;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.conditions.DiskFullException;
-import io.rafty.vertx.sim.SimDisk;
+import io.rafty.vertx.internal.health.conditions.DiskFullException;
+import io.rafty.vertx.testkit.internal.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;

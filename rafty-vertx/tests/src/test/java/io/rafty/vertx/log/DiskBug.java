@@ -1,7 +1,7 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.log.segments.HardStateFile;
-import io.rafty.vertx.log.segments.StateRecord;
+import io.rafty.vertx.internal.storage.segments.HardStateFile;
+import io.rafty.vertx.internal.storage.segments.StateRecord;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.CorruptLogException;
-import io.rafty.vertx.log.segments.Frame;
-import io.rafty.vertx.log.segments.HardStateFile;
-import io.rafty.vertx.log.segments.Scan;
-import io.rafty.vertx.log.segments.Segment;
-import io.rafty.vertx.log.segments.SegmentHeader;
-import io.rafty.vertx.log.segments.SegmentReader;
-import io.rafty.vertx.log.segments.StateRecord;
+import io.rafty.vertx.internal.storage.segments.Frame;
+import io.rafty.vertx.internal.storage.segments.HardStateFile;
+import io.rafty.vertx.internal.storage.segments.Scan;
+import io.rafty.vertx.internal.storage.segments.Segment;
+import io.rafty.vertx.internal.storage.segments.SegmentHeader;
+import io.rafty.vertx.internal.storage.segments.SegmentReader;
+import io.rafty.vertx.internal.storage.segments.StateRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

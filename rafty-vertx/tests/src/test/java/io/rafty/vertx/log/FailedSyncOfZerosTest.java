@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.testkit.internal.SimDisk;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.testkit.internal.SimDisk;
 import io.vertx.core.Future;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;

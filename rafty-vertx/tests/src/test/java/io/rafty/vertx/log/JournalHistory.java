@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.log.segments.HardStateFile;
-import io.rafty.vertx.sim.SimDisk;
+import io.rafty.vertx.internal.storage.segments.HardStateFile;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
@@ -13,6 +12,7 @@ import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.TermRun;
+import io.rafty.vertx.testkit.internal.SimDisk;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
+import io.rafty.vertx.testkit.internal.SimDisk;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;

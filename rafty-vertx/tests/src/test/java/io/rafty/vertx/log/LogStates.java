@@ -2,7 +2,7 @@ package io.rafty.vertx.log;
 
 import io.rafty.vertx.Internals;
 import io.rafty.vertx.StatePairs;
-import io.rafty.vertx.log.segments.Segment;
+import io.rafty.vertx.internal.storage.segments.Segment;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.NavigableMap;

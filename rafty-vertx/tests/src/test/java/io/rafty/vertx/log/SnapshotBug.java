@@ -1,6 +1,6 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.log.snapshots.SnapshotFile;
+import io.rafty.vertx.internal.storage.snapshots.SnapshotFile;
 import java.io.IOException;
 
 /** Known bugs of snapshot stores, each simulated by a disk: a crash test must catch them all. */

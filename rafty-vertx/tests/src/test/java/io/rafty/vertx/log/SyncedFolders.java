@@ -7,7 +7,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.log.files.FolderLock;
+import io.rafty.vertx.internal.storage.FolderLock;
 import io.rafty.vertx.sim.Violation;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.StatePairs;
-import io.rafty.vertx.log.journal.JournalFolder;
-import io.rafty.vertx.log.segments.HardStateFile;
-import io.rafty.vertx.log.segments.StateRecord;
-import io.rafty.vertx.sim.SimDisk;
+import io.rafty.vertx.internal.storage.journal.JournalFolder;
+import io.rafty.vertx.internal.storage.segments.HardStateFile;
+import io.rafty.vertx.internal.storage.segments.StateRecord;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.testkit.internal.SimDisk;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayList;

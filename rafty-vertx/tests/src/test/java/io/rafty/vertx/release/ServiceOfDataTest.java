@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.internal.spi.WrongStateMachineKindException;
+import io.rafty.vertx.internal.storage.verify.Verifier;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.log.verify.Verifier;
-import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.rafty.vertx.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.log.verify.FolderReport;
-import io.rafty.vertx.log.verify.Verifier;
+import io.rafty.vertx.internal.storage.verify.FolderReport;
+import io.rafty.vertx.internal.storage.verify.Verifier;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.io.IOException;

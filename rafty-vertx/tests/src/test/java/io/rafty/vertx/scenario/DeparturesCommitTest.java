@@ -1,6 +1,6 @@
 package io.rafty.vertx.scenario;
 
-import static io.rafty.vertx.protocol.CoreBench.entry;
+import static io.rafty.vertx.internal.protocol.CoreBench.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.protocol.CoreBench;
-import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.internal.protocol.CoreBench;
+import io.rafty.vertx.internal.protocol.raft.Ready;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;

@@ -1,17 +1,17 @@
 package io.rafty.vertx.scenario;
 
-import static io.rafty.vertx.protocol.CoreBench.entry;
+import static io.rafty.vertx.internal.protocol.CoreBench.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Role;
 import io.rafty.vertx.Simulated;
+import io.rafty.vertx.internal.protocol.CoreBench;
+import io.rafty.vertx.internal.protocol.raft.Ready;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.RequestVote;
-import io.rafty.vertx.protocol.CoreBench;
-import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

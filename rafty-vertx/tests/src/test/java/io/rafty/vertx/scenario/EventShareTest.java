@@ -11,7 +11,7 @@ import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.memory.EventMemory;
+import io.rafty.vertx.internal.memory.EventMemory;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;

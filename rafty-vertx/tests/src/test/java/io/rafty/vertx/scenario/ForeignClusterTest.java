@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.Simulated;
+import io.rafty.vertx.internal.session.Envelope;
 import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.status.ClusterStatus;

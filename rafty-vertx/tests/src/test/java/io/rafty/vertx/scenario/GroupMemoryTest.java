@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.memory.HeapShare;
-import io.rafty.vertx.node.admission.SharedHeapBudgets;
-import io.rafty.vertx.node.loop.HostSettings;
+import io.rafty.vertx.internal.memory.HeapShare;
+import io.rafty.vertx.internal.node.admission.SharedHeapBudgets;
+import io.rafty.vertx.internal.node.loop.HostSettings;
 import io.rafty.vertx.sim.InHeap;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;

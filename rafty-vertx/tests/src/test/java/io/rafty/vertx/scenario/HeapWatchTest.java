@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.memory.HeapMeter;
+import io.rafty.vertx.internal.memory.HeapMeter;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.sim.SimCluster;

@@ -1,9 +1,9 @@
 package io.rafty.vertx.scenario;
 
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.testkit.internal.Network;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.service.Step;
-import io.rafty.vertx.service.loop.WorkKind;
+import io.rafty.vertx.service.internal.loop.WorkKind;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.internal.node.loop.LocalNode;
 import io.rafty.vertx.scenario.IndexBuildCluster.Code;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
+import io.rafty.vertx.internal.storage.segments.AppliedIndexFile;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.kv.KvResult;
-import io.rafty.vertx.log.segments.AppliedIndexFile;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.spi.AppliedMark;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.testkit.internal.Network;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

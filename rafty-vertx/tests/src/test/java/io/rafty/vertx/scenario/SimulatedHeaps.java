@@ -1,9 +1,9 @@
 package io.rafty.vertx.scenario;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.memory.HeapMeter;
-import io.rafty.vertx.memory.HeapUsage;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.memory.HeapMeter;
+import io.rafty.vertx.internal.memory.HeapUsage;
+import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.Plant;
 import java.lang.reflect.InvocationHandler;

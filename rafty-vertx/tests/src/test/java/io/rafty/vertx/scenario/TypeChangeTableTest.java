@@ -7,7 +7,7 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.scenario.TypeChangeRun.Place;
 import io.rafty.vertx.service.Service;
-import io.rafty.vertx.sim.World;
+import io.rafty.vertx.testkit.internal.World;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URISyntaxException;

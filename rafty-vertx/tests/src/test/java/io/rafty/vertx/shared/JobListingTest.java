@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.rafty.vertx.NodeCondition;
-import io.rafty.vertx.node.loop.HostedJobs;
-import io.rafty.vertx.shared.jobs.JobDefinition;
-import io.rafty.vertx.shared.jobs.JobThreads;
+import io.rafty.vertx.internal.node.loop.HostedJobs;
+import io.rafty.vertx.shared.internal.jobs.JobDefinition;
+import io.rafty.vertx.shared.internal.jobs.JobThreads;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.status.Diagnosis;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.shared;
 
-import io.rafty.vertx.shared.jobs.JobDefinition;
+import io.rafty.vertx.shared.internal.jobs.JobDefinition;
 
 /** Lets a simulation start a periodic job on threads of its own. */
 public final class JobStarter {

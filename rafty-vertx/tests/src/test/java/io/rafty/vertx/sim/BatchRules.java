@@ -1,10 +1,10 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.http.exchange.MemoryLimit;
+import io.rafty.vertx.internal.session.Envelope;
+import io.rafty.vertx.internal.transport.exchange.MemoryLimit;
 import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandResponse;
-import io.rafty.vertx.session.Envelope;
 import java.util.BitSet;
 import java.util.List;
 

@@ -1,10 +1,11 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.internal.protocol.raft.Beat;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
-import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.sim.invariant.SteadyLeader;
+import io.rafty.vertx.testkit.internal.World;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.log.Disk;
-import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;

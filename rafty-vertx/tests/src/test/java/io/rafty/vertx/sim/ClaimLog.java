@@ -2,8 +2,8 @@ package io.rafty.vertx.sim;
 
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.shared.SharedStateMachine;
-import io.rafty.vertx.shared.format.Command;
-import io.rafty.vertx.shared.format.SharedReply;
+import io.rafty.vertx.shared.internal.format.Command;
+import io.rafty.vertx.shared.internal.format.SharedReply;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.rafty.vertx.CommandBatch;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

@@ -1,6 +1,9 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.testkit.internal.SimClock;
+import io.rafty.vertx.testkit.internal.SimEnv;
+import io.rafty.vertx.testkit.internal.World;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;

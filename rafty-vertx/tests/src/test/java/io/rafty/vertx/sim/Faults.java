@@ -1,7 +1,8 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.sim.fault.Fault;
-import io.rafty.vertx.sim.story.StoryEvent.Kind;
+import io.rafty.vertx.testkit.internal.SimDisk;
+import io.rafty.vertx.testkit.internal.StoryEvent.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

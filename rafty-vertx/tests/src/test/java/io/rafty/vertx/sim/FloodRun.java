@@ -3,6 +3,7 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.testkit.internal.World;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -8,6 +8,8 @@ import io.rafty.vertx.sim.transport.SimProcess;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftEndpoint;
+import io.rafty.vertx.testkit.internal.SimClock;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

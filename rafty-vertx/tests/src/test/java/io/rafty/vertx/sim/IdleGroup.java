@@ -1,8 +1,9 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.http.link.Pulses;
+import io.rafty.vertx.internal.transport.link.Pulses;
 import io.rafty.vertx.kv.KeyValueStateMachine;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;

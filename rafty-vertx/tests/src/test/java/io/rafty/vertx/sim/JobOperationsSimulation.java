@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.shared.Job;
 import io.rafty.vertx.shared.JobControl;
 import io.rafty.vertx.shared.JobRun;
@@ -9,10 +9,11 @@ import io.rafty.vertx.shared.JobSchedule;
 import io.rafty.vertx.shared.JobStarter;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SimulatedSharedData;
-import io.rafty.vertx.shared.format.Command;
-import io.rafty.vertx.shared.jobs.JobDefinition;
-import io.rafty.vertx.shared.jobs.JobThreads;
+import io.rafty.vertx.shared.internal.format.Command;
+import io.rafty.vertx.shared.internal.jobs.JobDefinition;
+import io.rafty.vertx.shared.internal.jobs.JobThreads;
 import io.rafty.vertx.sim.ClaimLog.Claim;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.shared.format.Command;
-import io.rafty.vertx.shared.format.Condition;
+import io.rafty.vertx.shared.internal.format.Command;
+import io.rafty.vertx.shared.internal.format.Condition;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.UnaryOperator;

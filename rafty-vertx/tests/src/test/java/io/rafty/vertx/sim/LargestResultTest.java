@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.node.loop.HostSettings;
+import io.rafty.vertx.internal.node.loop.HostSettings;
 import io.rafty.vertx.sim.transport.Host;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -4,6 +4,7 @@ import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

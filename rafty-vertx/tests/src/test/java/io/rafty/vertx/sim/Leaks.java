@@ -1,9 +1,9 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.node.admission.SharedHeapBudgets;
-import io.rafty.vertx.node.admission.SharedHeapBudgets.Part;
-import io.rafty.vertx.node.admission.SharedHeapBudgets.Parts;
+import io.rafty.vertx.internal.node.admission.SharedHeapBudgets;
+import io.rafty.vertx.internal.node.admission.SharedHeapBudgets.Part;
+import io.rafty.vertx.internal.node.admission.SharedHeapBudgets.Parts;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;

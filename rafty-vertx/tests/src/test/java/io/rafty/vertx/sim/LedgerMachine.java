@@ -5,6 +5,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.sim.Ledger.Mark;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

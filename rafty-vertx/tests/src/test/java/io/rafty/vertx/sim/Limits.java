@@ -1,10 +1,10 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.memory.HeapMeter;
-import io.rafty.vertx.memory.HeapUsage;
-import io.rafty.vertx.node.BulkWork;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.memory.HeapMeter;
+import io.rafty.vertx.internal.memory.HeapUsage;
+import io.rafty.vertx.internal.node.BulkWork;
+import io.rafty.vertx.internal.node.Env;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 

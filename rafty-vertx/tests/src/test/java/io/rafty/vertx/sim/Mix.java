@@ -2,6 +2,7 @@ package io.rafty.vertx.sim;
 
 import io.rafty.vertx.sim.fault.Selection;
 import io.rafty.vertx.sim.fault.Selection.Background;
+import io.rafty.vertx.testkit.internal.Network;
 import java.util.random.RandomGenerator;
 
 /**

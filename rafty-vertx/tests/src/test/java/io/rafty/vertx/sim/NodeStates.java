@@ -5,10 +5,10 @@ import static io.rafty.vertx.Internals.isSet;
 
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.StatePairs;
-import io.rafty.vertx.node.admission.RequestLimits;
-import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.protocol.raft.Membership;
+import io.rafty.vertx.internal.node.admission.RequestLimits;
+import io.rafty.vertx.internal.node.loop.LocalNode;
+import io.rafty.vertx.internal.protocol.RaftCore;
+import io.rafty.vertx.internal.protocol.raft.Membership;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

@@ -7,6 +7,8 @@ import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.ScopedCommand;
 import io.rafty.vertx.spi.RaftEndpoint;
+import io.rafty.vertx.testkit.internal.PeerRequestAdapter;
+import io.rafty.vertx.testkit.internal.PeerRequestType;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;

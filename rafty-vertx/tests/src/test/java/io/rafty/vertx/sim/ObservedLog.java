@@ -1,6 +1,6 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.builtin.BuiltInMarker;
+import io.rafty.vertx.internal.util.BuiltInMarker;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;

@@ -11,6 +11,7 @@ import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.testkit.internal.SimDisk;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

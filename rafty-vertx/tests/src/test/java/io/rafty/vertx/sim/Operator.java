@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.sim.story.StoryEvent.Kind;
 import io.rafty.vertx.status.ClusterStatus;
+import io.rafty.vertx.testkit.internal.StoryEvent.Kind;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;

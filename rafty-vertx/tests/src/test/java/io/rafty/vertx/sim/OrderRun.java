@@ -2,7 +2,7 @@ package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.client.SimulatedClient;
-import io.rafty.vertx.sim.Network.Weather;
+import io.rafty.vertx.testkit.internal.Network.Weather;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.internal.format.Command;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;

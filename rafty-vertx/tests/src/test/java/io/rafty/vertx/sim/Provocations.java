@@ -1,6 +1,6 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.memory.HeapUsage;
+import io.rafty.vertx.internal.memory.HeapUsage;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.sim.Ledger.Consistency;
 import io.rafty.vertx.spi.SnapshotStore;

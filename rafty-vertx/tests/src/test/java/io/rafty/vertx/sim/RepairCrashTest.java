@@ -6,6 +6,7 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.testkit.internal.SimDisk;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.shared.SharedDataOptions;
-import io.rafty.vertx.shared.state.SharedReference;
+import io.rafty.vertx.shared.internal.state.SharedReference;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import io.rafty.vertx.shared.MapChange;
 import io.rafty.vertx.shared.MapState;
 import io.rafty.vertx.shared.RaftMap;
 import io.rafty.vertx.shared.Watch;
-import io.rafty.vertx.shared.state.SharedReference;
+import io.rafty.vertx.shared.internal.state.SharedReference;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

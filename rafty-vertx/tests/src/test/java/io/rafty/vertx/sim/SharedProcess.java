@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.shared.SharedDataOptions;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import java.util.random.RandomGenerator;
 
 /** One process of a server that shares data, with what its clients have in common. */

@@ -3,7 +3,7 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.shared.Registration;
 import io.rafty.vertx.shared.ServiceInstance;
-import io.rafty.vertx.shared.state.SharedReference;
+import io.rafty.vertx.shared.internal.state.SharedReference;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.testkit.internal.SimDisk;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.ByteBuffer;

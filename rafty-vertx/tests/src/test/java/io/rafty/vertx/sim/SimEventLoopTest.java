@@ -3,6 +3,8 @@ package io.rafty.vertx.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Simulated;
+import io.rafty.vertx.testkit.internal.SimClock;
+import io.rafty.vertx.testkit.internal.World;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

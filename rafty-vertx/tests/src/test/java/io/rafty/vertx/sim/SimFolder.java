@@ -1,9 +1,9 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.internal.server.RepairableFolder;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.InMemorySnapshots;
-import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import java.util.concurrent.Callable;

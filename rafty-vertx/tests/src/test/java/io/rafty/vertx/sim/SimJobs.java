@@ -2,7 +2,9 @@ package io.rafty.vertx.sim;
 
 import io.rafty.vertx.shared.JobRun;
 import io.rafty.vertx.shared.PeriodicJob;
-import io.rafty.vertx.shared.jobs.JobDefinition;
+import io.rafty.vertx.shared.internal.jobs.JobDefinition;
+import io.rafty.vertx.testkit.internal.SimEnv;
+import io.rafty.vertx.testkit.internal.World;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;

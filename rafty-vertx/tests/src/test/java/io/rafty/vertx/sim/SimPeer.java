@@ -1,16 +1,19 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.NodeState;
-import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Messages;
 import io.rafty.vertx.http.Overtaking;
-import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.internal.transport.wire.WireMessageType;
+import io.rafty.vertx.internal.util.BuiltInMarker;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.spi.Peer;
+import io.rafty.vertx.testkit.internal.PeerRequestAdapter;
+import io.rafty.vertx.testkit.internal.PeerRequestType;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

@@ -3,7 +3,7 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;

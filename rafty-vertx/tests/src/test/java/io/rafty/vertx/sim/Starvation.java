@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.testkit.internal.World;
 import java.util.random.RandomGenerator;
 
 /**

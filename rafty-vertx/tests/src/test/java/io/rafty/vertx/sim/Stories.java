@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.sim.story.StoryEvent;
+import io.rafty.vertx.testkit.internal.StoryEvent;
+import io.rafty.vertx.testkit.internal.World;
 import java.util.List;
 import java.util.stream.Collectors;
 

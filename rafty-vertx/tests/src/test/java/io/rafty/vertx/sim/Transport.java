@@ -2,6 +2,8 @@ package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.spi.Peer;
+import io.rafty.vertx.testkit.internal.SimClock;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import java.util.random.RandomGenerator;
 
 /** How the processes of one {@link SimServer} reach other servers. */

@@ -5,6 +5,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.sim.invariant.Observer;
+import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

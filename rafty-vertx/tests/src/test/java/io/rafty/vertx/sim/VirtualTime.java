@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.testkit.internal.SimDisk;
 import java.util.PriorityQueue;
 
 /** A queue of tasks in virtual time. */

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SourceFile;
-import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.status.ServerStatus.Condition;

@@ -16,7 +16,7 @@ import io.rafty.vertx.Waiting;
 import io.rafty.vertx.shared.Job;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedStateMachine;
-import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;

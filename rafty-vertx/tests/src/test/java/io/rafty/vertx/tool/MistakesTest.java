@@ -11,7 +11,7 @@ import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.kv.KvCommand;
-import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.rafty.vertx.verticle.TestKeys;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

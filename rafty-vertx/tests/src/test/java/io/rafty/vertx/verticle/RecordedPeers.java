@@ -2,10 +2,10 @@ package io.rafty.vertx.verticle;
 
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
-import io.rafty.vertx.sim.PeerRequestAdapter;
-import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
+import io.rafty.vertx.testkit.internal.PeerRequestAdapter;
+import io.rafty.vertx.testkit.internal.PeerRequestType;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Consumer;

@@ -18,7 +18,7 @@ import io.rafty.vertx.Waiting;
 import io.rafty.vertx.sim.Journal;
 import io.rafty.vertx.status.ClusterStatus;
 import io.rafty.vertx.tool.Program;
-import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -11,7 +11,7 @@ import io.rafty.vertx.release.Hotel.Room
 import io.rafty.vertx.release.Hotel.Visited
 import io.rafty.vertx.service.Service
 import io.rafty.vertx.service.Since
-import io.rafty.vertx.service.loop.TransactionalMachine
+import io.rafty.vertx.service.internal.loop.TransactionalMachine
 import io.vertx.core.Future
 import io.vertx.core.json.JsonArray
 import io.vertx.core.json.JsonObject

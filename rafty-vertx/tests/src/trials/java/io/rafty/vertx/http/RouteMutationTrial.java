@@ -26,7 +26,7 @@ class RouteMutationTrial {
       new Edit("client/ClientRequest", " && machine.equals(other.machine)", "")),
     new Bug("A lost command counts as not sent",
       client(RouteExchangeTest::aCommandWhoseExchangeBreaksIsUnknownIfItsNextAttemptIsRejected),
-      new Edit("http/exchange/RouteExchange", "caller.lost(why);", "caller.notTaken();")),
+      new Edit("transport/exchange/RouteExchange", "caller.lost(why);", "caller.notTaken();")),
     new Bug("An unanswered command counts as not sent",
       client(RouteExchangeTest::aSilentExchangeLeavesItsCommandUnknownAndIsReplaced),
       new Edit("client/HttpTransport", "underWay = seat;\n      sending.run();", "underWay = seat;")),
@@ -39,10 +39,10 @@ class RouteMutationTrial {
       new Edit("http/RouteService", "expired = true;", "")),
     new Bug("A client that does not read is read",
       server(RouteServiceTest::aClientThatDoesNotReadIsNotReadAndItsMemoryIsReleasedWithIt),
-      new Edit("http/exchange/ServerExchange", "client ? UNWRITTEN : limits.bytes()", "Integer.MAX_VALUE")),
+      new Edit("transport/exchange/ServerExchange", "client ? UNWRITTEN : limits.bytes()", "Integer.MAX_VALUE")),
     new Bug("Clients use the memory of servers",
       server(RouteServiceTest::evenSmallRequestsAndAnswersCountForTheMemoryOfClients),
-      new Edit("http/exchange/ServerExchange", "unread = client ?", "unread = false ?")));
+      new Edit("transport/exchange/ServerExchange", "unread = client ?", "unread = false ?")));
 
   private static Consumer<Path> client(Consumer<RouteExchangeTest> story) {
     return folder -> {

@@ -1,9 +1,9 @@
 package io.rafty.vertx.sim.invariant;
 
+import io.rafty.vertx.internal.session.Answer;
+import io.rafty.vertx.internal.session.Envelopes;
+import io.rafty.vertx.internal.session.SessionId;
 import io.rafty.vertx.message.CommandResponse;
-import io.rafty.vertx.session.Answer;
-import io.rafty.vertx.session.Envelopes;
-import io.rafty.vertx.session.SessionId;
 import io.rafty.vertx.sim.Coverage;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;

@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 final class DivergenceMutations {
 
   private static final UnitTestTrial PROOF =
-    new UnitTestTrial("divergence/OutvotingTest", "nobodyIsOutvotedWithoutProof", "no stop without proof");
+    new UnitTestTrial("internal/health/OutvotingTest", "nobodyIsOutvotedWithoutProof", "no stop without proof");
   private static final String ONLY_WRONG = "only outvoted replicas stop";
   private static final String NO_SERVICE = "a stopped replica serves nothing";
-  private static final String COMPARISON = "divergence/ReplicaComparison";
+  private static final String COMPARISON = "health/ReplicaComparison";
   private static final String DETECTOR = "node/machine/ReplicaDivergenceDetector";
   private static final String APPLIER = "node/machine/Applier";
 
@@ -34,7 +34,7 @@ final class DivergenceMutations {
     return List.of(
       PROOF.catches("Half of the voters outvote a replica", COMPARISON, "Quorum.majority(replicas.size())",
         "Quorum.majority(replicas.size() - 1)"),
-      PROOF.catches("Voters that were never compared with each other outvote a replica", "divergence/StateFingerprint",
+      PROOF.catches("Voters that were never compared with each other outvote a replica", "health/StateFingerprint",
         " && other.checksums.has(entry)", ""),
       PROOF.catches("Voters with different states outvote a replica together", COMPARISON,
         "return opponents.stream()", "return isMajority(opponents::contains) ? differsFromAllAt(id, opponents)"

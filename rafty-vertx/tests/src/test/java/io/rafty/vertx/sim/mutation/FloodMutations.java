@@ -8,9 +8,10 @@ import java.util.List;
 final class FloodMutations {
 
   private static final UnitTestTrial RANDOM_REQUESTS =
-    new UnitTestTrial("node/commands/RandomRequestsTest", "eachCallerIsToldTheTruthInTime", TrueOutcomes.NAME);
+    new UnitTestTrial("internal/node/commands/RandomRequestsTest", "eachCallerIsToldTheTruthInTime", TrueOutcomes.NAME);
   private static final UnitTestTrial OUTAGES =
-    new UnitTestTrial("node/commands/RandomRequestsTest", "eachCallerIsToldTheTruthDuringOutages", TrueOutcomes.NAME);
+    new UnitTestTrial("internal/node/commands/RandomRequestsTest", "eachCallerIsToldTheTruthDuringOutages",
+      TrueOutcomes.NAME);
   private static final String TABLE = "node/commands/RequestTable";
 
   private FloodMutations() {

@@ -33,7 +33,7 @@ final class GroupMutations {
       edit("What only the journal has is forgotten at a start", "Groups", "log/JournaledLog",
         ".compose(this::replay)", "", "durability")
         .by((seed, plant) -> new SimRun(SimRun.withJournal(seed), plant).run()),
-      edit("A parked backlog keeps the tail of an unfinished file", "Groups", "log/journal/JournalFolder",
+      edit("A parked backlog keeps the tail of an unfinished file", "Groups", "storage/journal/JournalFolder",
         "disk.list().contains(UNFINISHED)", "false", "durability")
         .by(new UnitTestTrial("log/JournalCrashTest", "playVariedHistory", "durability")),
       last("The last server goes before the removal of the others is committed",

@@ -16,7 +16,8 @@ final class KeyMutations {
   private static final String QUOTA = "node/limits/KeyQuota";
   private static final String SWITCH = "node/machine/KeyDigestSwitch";
   private static final UnitTestTrial MODEL =
-    new UnitTestTrial("session/KeyDigestsTest", "aKeyIsKnownForItsTimeoutAndLittleLonger", "keys are remembered");
+    new UnitTestTrial("internal/session/KeyDigestsTest", "aKeyIsKnownForItsTimeoutAndLittleLonger",
+      "keys are remembered");
 
   private KeyMutations() {
   }

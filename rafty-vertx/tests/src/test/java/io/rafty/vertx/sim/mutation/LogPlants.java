@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim.mutation;
 
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.builtin.BuiltInMarker;
+import io.rafty.vertx.internal.util.BuiltInMarker;
 import io.rafty.vertx.log.ForwardingLog;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.spi.HardState;

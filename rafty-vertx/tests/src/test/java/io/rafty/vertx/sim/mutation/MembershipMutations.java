@@ -51,8 +51,8 @@ final class MembershipMutations {
         new Edit("protocol/Screening", "if (!to.equals(replica.self())) {", "if (to.name().isEmpty()) {")),
         "terms begin with an election", "clusters apart", "committed entries", "liveness", "majority of votes"),
       edits("The new voters alone decide while two sets should", "Section 6", List.of(
-        new Edit("quorum/Quorum", "configuration.joint() ? Math.min(margin", "false ? Math.min(margin"),
-        new Edit("quorum/Quorum", "return configuration.joint()\n      ? ", "return false\n      ? ")),
+        new Edit("protocol/raft/Quorum", "configuration.joint() ? Math.min(margin", "false ? Math.min(margin"),
+        new Edit("protocol/raft/Quorum", "return configuration.joint()\n      ? ", "return false\n      ? ")),
         "committed entries", "leader completeness").by(OperatorScripts::joint),
       edit("The new voters take over before both sets have agreed", "Section 6", "protocol/raft/Leadership",
         "!transferring() && !unsettled()", "!transferring()", "one change at a time")

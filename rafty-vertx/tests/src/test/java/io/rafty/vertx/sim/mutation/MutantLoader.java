@@ -1,8 +1,8 @@
 package io.rafty.vertx.sim.mutation;
 
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.internal.protocol.raft.AppliedState;
 import io.rafty.vertx.log.Disk;
-import io.rafty.vertx.node.Env;
-import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.PlainNodes;
 import java.io.IOException;
@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -22,25 +23,36 @@ final class MutantLoader extends ClassLoader {
     + "|FencedLock|MapChange|MapState|RaftMap|RaftSemaphore|Registration|Service(Instance|Registry)"
     + "|SharedData(Options|Exception)|Watch)(\\$.*)?");
 
-  private static final String ROOT = "io.rafty.vertx.";
+  /** The subject of a class is its package with all subpackages, except those that the API also uses. */
+  private static final Pattern SUBJECT = Pattern.compile(
+    "io\\.rafty\\.vertx\\.((internal\\.)?(storage\\.entries|storage\\.folders|health\\.conditions|\\w+))\\..*");
 
-  /** For each package, the others that use it. The cluster manager's package also holds its simulation. */
-  private static final Map<String, List<String>> USERS = Map.of("quorum", List.of("protocol", "node", "explore"),
-    "protocol", List.of("node", "explore"), "session", List.of("node"), "service", List.of("scenario"));
+  /** For each subject, the others that use it. The cluster manager's package also holds its simulation. */
+  private static final Map<String, List<String>> USERS = Map.of(
+    "internal.protocol", List.of("internal.node", "explore"),
+    "internal.session", List.of("internal.node"),
+    "internal.storage", List.of("log"), "log", List.of("internal.storage"),
+    "internal.transport", List.of("http"), "http", List.of("internal.transport"),
+    "service", List.of("scenario"));
 
-  private static final List<String> WHOLE_NODE = List.of("quorum", "session", "log", "shared");
+  private static final List<String> WHOLE_NODE = List.of("internal.protocol", "internal.session", "log", "shared");
 
   private final Map<String, byte[]> mutated;
-  private final List<String> ownPackages;
+  private final List<String> ownSubjects;
 
   /** Without a mutated class, it loads the whole node again. */
   MutantLoader(Map<String, byte[]> mutated) {
     super(MutantLoader.class.getClassLoader());
     this.mutated = mutated;
-    this.ownPackages = (mutated.isEmpty() ? WHOLE_NODE.stream()
-      : mutated.keySet().stream().map(name -> name.substring(ROOT.length()).split("\\.")[0]))
+    this.ownSubjects = (mutated.isEmpty() ? WHOLE_NODE.stream() : mutated.keySet().stream().map(MutantLoader::subject))
       .flatMap(changed -> Stream.concat(Stream.of(changed), USERS.getOrDefault(changed, List.of()).stream()))
-      .distinct().map(name -> ROOT + name + ".").toList();
+      .distinct().toList();
+  }
+
+  /** Returns the name itself for a class outside the packages of the library. */
+  private static String subject(String className) {
+    Matcher subject = SUBJECT.matcher(className);
+    return subject.matches() ? subject.group(1) : className;
   }
 
   /** Nodes made of the mutated code. */
@@ -65,8 +77,7 @@ final class MutantLoader extends ClassLoader {
   private boolean isOwn(String name) {
     boolean shared = name.startsWith(Env.class.getName()) || name.startsWith(Disk.class.getName())
       || name.equals(AppliedState.Cure.class.getName()) || SEEN_BY_CLIENTS.matcher(name).matches();
-    return name.startsWith(PlainNodes.class.getName())
-      || (!shared && ownPackages.stream().anyMatch(name::startsWith));
+    return name.startsWith(PlainNodes.class.getName()) || (!shared && ownSubjects.contains(subject(name)));
   }
 
   static byte[] original(String name) throws ClassNotFoundException {

@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim.mutation;
 
+import io.rafty.vertx.internal.node.SteadyClock;
 import io.rafty.vertx.log.SyncedFolders;
-import io.rafty.vertx.node.SteadyClock;
 import io.rafty.vertx.sim.IdleGroup;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.Violation;
@@ -26,9 +26,9 @@ final class RealMutations {
     sync("A real file is never synced", "log/FolderDisk", "        channel.force(false);\n", ""),
     sync("A real folder is never synced", "log/FolderDisk", "    FolderLock.sync(folder);\n", ""),
     sync("Of two real files, one is synced", "log/FolderDisk", "      other.force();\n", ""),
-    sync("A new data folder is not synced into its parent", "log/files/FolderLock", "        sync(path);\n", ""),
-    sync("A restored file is not synced", "folders/FolderSnapshotFiles", "    file.force(false);\n", ""),
-    sync("A restored folder is not synced", "folders/FolderSnapshotFiles", "channel.force(true);",
+    sync("A new data folder is not synced into its parent", "storage/FolderLock", "        sync(path);\n", ""),
+    sync("A restored file is not synced", "storage/folders/FolderSnapshotFiles", "    file.force(false);\n", ""),
+    sync("A restored folder is not synced", "storage/folders/FolderSnapshotFiles", "channel.force(true);",
       "channel.size();"),
     bug("A node reads a clock that can be set", new MutatedSources.Edit("node/VertxEnv",
       "TimeUnit.NANOSECONDS.toMillis(nanos())", "System.currentTimeMillis()"), SteadyClock.class, SteadyClock.STEADY),

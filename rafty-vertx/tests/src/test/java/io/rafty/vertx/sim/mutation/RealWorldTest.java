@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim.mutation;
 
+import io.rafty.vertx.internal.node.SteadyClock;
 import io.rafty.vertx.log.SyncedFolders;
-import io.rafty.vertx.node.SteadyClock;
 import io.rafty.vertx.verticle.SilentServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

@@ -43,7 +43,7 @@ final class ReplicationMutations {
       edit("An entry of an old term is committed by counting", "Section 5.4.2, figure 8", "protocol/raft/Leadership",
         "reached > replica.commitIndex() && replica.log().termAt(reached) == replica.term()",
         "reached > replica.commitIndex()", "leader completeness").byScenario("figure-8"),
-      edit("The majority of acknowledgements is one too few", "Section 5.3", "quorum/Quorum",
+      edit("The majority of acknowledgements is one too few", "Section 5.3", "protocol/raft/Quorum",
         "reached[reached.length - majority(reached.length)]",
         "reached[Math.min(reached.length - 1, (reached.length + 1) / 2)]", "committed entries"),
       edit("The leader counts itself before its own disk has it", "Dissertation 10.2.1", "protocol/raft/Leadership",

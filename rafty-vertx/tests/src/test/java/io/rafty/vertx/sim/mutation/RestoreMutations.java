@@ -7,7 +7,7 @@ final class RestoreMutations {
 
   private static final UnitTestTrial RESTORES = new UnitTestTrial("service/RaisedNumbersTest", "noNumberIsRepeated",
     "no number repeats");
-  private static final UnitTestTrial SERVERS = new UnitTestTrial("session/NumberFloorTest", "allServersAgree",
+  private static final UnitTestTrial SERVERS = new UnitTestTrial("internal/session/NumberFloorTest", "allServersAgree",
     "all servers have the same numbers");
 
   private RestoreMutations() {
@@ -15,7 +15,7 @@ final class RestoreMutations {
 
   static List<Mutation> all() {
     return List.of(
-      RESTORES.catches("A restore leaves a counter above its floor as it is", "builtin/NumberSource",
+      RESTORES.catches("A restore leaves a counter above its floor as it is", "spi/NumberSource",
         "counter + floor : floor", "counter : floor"),
       RESTORES.catches("A snapshot lacks the numbers that a restore has raised", "service/ServiceMetadata",
         "numbers.raised = raised;", ""),

@@ -34,9 +34,9 @@ final class ReviewMutations {
       edit("A new log is begun beside old snapshots", REVIEW, "node/loop/NodeStartup",
         "otherCluster(snapshot, ", "otherCluster(Optional.empty(), ",
         "durability", "one change at a time"),
-      edit("A flipped bit in the last write is taken for a torn write", REVIEW, "log/segments/Recovery",
+      edit("A flipped bit in the last write is taken for a torn write", REVIEW, "storage/segments/Recovery",
         "&& scan.follows(frame)) {\n        throw", "&& end < 0) {\n        throw", "durability"),
-      edit("Only one file has the hard state", REVIEW, "log/segments/HardStateFile",
+      edit("Only one file has the hard state", REVIEW, "storage/segments/HardStateFile",
         "    copy.write(record.number() % 2 * SLOT, ByteBuffer.wrap(bytes));\n", "", "durability"),
       edit("A change of members that has begun is reported as rejected", REVIEW, "protocol/members/Reconfiguration",
         "pending.entry == 0 && !leads", "!leads", "rejected changes").by(Focus.CHANGES_OF_MEMBERS::run));

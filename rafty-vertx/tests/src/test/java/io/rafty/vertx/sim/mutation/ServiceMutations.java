@@ -47,10 +47,10 @@ final class ServiceMutations {
       edit("The cluster time runs ahead with each command", "Alarms", "node/commands/CommandRouter",
         "return clusterTime.of(clock, machine.time());", "return clusterTime.of(clock, machine.time() + 100);",
         ServiceRun.DEADLINES).by(ServiceRun::run),
-      edit("A paused reader loses an event", "Changes", "node/changes/EventReadStream",
+      edit("A paused reader loses an event", "Changes", "node/reads/EventReadStream",
         "left - 1) == 0) {", "left - 1) == 0) { page.next(); after = nextNumber++;", ServiceRun.EVENTS)
         .by(ServiceRun::run),
-      edit("A server that is behind takes its reader for lost", "Changes", "node/changes/WaitingEventReaders",
+      edit("A server that is behind takes its reader for lost", "Changes", "node/reads/WaitingEventReaders",
         "group.ahead ? confirmed :", "group.ahead ? true :", ServiceRun.EVENTS).by(ServiceRun::run),
       Mutation.edits("Transactions have counted ids, and a leader does not wait for earlier entries", "Transactions",
         List.of(new MutatedSources.Edit("session/ManagedStateMachine", "lastTransaction = index;",

@@ -10,7 +10,8 @@ import java.util.List;
 final class SessionMutations {
 
   private static final UnitTestTrial MODEL =
-    new UnitTestTrial("session/SessionReplicasTest", "everyAnswerAndStateMatchesTheModel", "sessions equal the model");
+    new UnitTestTrial("internal/session/SessionReplicasTest", "everyAnswerAndStateMatchesTheModel",
+      "sessions equal the model");
 
   private SessionMutations() {
   }

@@ -58,12 +58,12 @@ final class SnapshotMutations {
         "}, cause -> abort(writer, () -> giveUp(cause)));",
         "}, cause -> {\n          owner.taken(meta);\n          writers.release();\n        });", "fail stop")
         .byScenario("full-snapshot-disk"),
-      edit("A snapshot is believed after a failed fsync", "fsyncgate", "log/snapshots/SnapshotWriter",
+      edit("A snapshot is believed after a failed fsync", "fsyncgate", "storage/snapshots/SnapshotWriter",
         "file.force();\n      file.close();",
         "try {\n        file.force();\n      } catch (IOException e) {\n        blocks++;\n      }\n"
           + "      file.close();",
         "durability").byScenario("full-snapshot-disk"),
-      edit("Nobody looks whether a block of a snapshot is whole", "Section 7", "log/snapshots/SnapshotFile",
+      edit("Nobody looks whether a block of a snapshot is whole", "Section 7", "storage/snapshots/SnapshotFile",
         "if (!whole) {", "if (false) {", "durability", "fail stop").byScenario("full-snapshot-disk"));
   }
 }

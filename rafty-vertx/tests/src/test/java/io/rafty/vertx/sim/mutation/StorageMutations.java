@@ -19,14 +19,14 @@ final class StorageMutations {
       plant("Term and vote are not persistent", "Rafty 2", LogPlants::forgetsHardState, "durability"),
       plant("The vote is not persistent", "Rafty 2", LogPlants::forgetsVote, "durability"),
       plant("The log says durable when it has begun to write", "Figure 2", LogPlants::saysDurableEarly, "durability"),
-      edit("A new file is not synced into its folder", "Figure 2", "log/segments/Segment",
+      edit("A new file is not synced into its folder", "Figure 2", "storage/segments/Segment",
         "    file.force();\n    disk.syncFolder();\n", "    file.force();\n", "durability"),
-      edit("A file is used again while it still has what is needed", "Found here", "log/segments/Storage",
+      edit("A file is used again while it still has what is needed", "Found here", "storage/segments/Storage",
         "segments.firstEntry().getValue().last() <= index) {", "segments.firstEntry().getValue().first() <= index) {",
         "durability", "fail stop"),
-      edit("The hard state is not synced", "Figure 2", "log/segments/HardStateFile",
+      edit("The hard state is not synced", "Figure 2", "storage/segments/HardStateFile",
         "    disk.forceBoth(file, copy);\n    newest = record;", "    newest = record;", "durability"),
-      edit("Checksums of entries are not compared", "Figure 2", "log/segments/SegmentReader",
+      edit("Checksums of entries are not compared", "Figure 2", "storage/segments/SegmentReader",
         "    return load(offset, size) && crc == crc(offset, size);", "    return load(offset, size) && crc != 0;",
         "state machine safety", "durability", "fail stop"));
   }

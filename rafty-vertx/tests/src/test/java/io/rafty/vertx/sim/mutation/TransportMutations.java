@@ -22,24 +22,24 @@ final class TransportMutations {
 
   static List<Mutation> all() {
     return List.of(
-      edit("An idle leader's exchange ends between two heartbeats", SOURCE, "http/link/PeerLimits",
+      edit("An idle leader's exchange ends between two heartbeats", SOURCE, "transport/link/PeerLimits",
         " * Math.max(1, options.getIdleSlowdown())", "", STEADY_LEADER).by(ExtremeRun::run),
       edits("An exchange was silent while it owed nothing", SOURCE, List.of(
-        new Edit("http/link/ReconnectingStream", "exchange.isUnused() ? limits.unusedTimeout()", "false ? 0"),
-        new Edit("http/link/ReconnectingStream", "return limits.unusedTimeout() - ",
+        new Edit("transport/link/ReconnectingStream", "exchange.isUnused() ? limits.unusedTimeout()", "false ? 0"),
+        new Edit("transport/link/ReconnectingStream", "return limits.unusedTimeout() - ",
           "return limits.answerTimeout() - ")),
         STEADY_LEADER).by(ExtremeRun::run),
-      edit("An exchange is late while it owes nothing", SOURCE, "http/link/ReconnectingStream",
+      edit("An exchange is late while it owes nothing", SOURCE, "transport/link/ReconnectingStream",
         " && !exchange.isUnused()", "", STEADY_LEADER).by(ExtremeRun::run),
-      edit("A result is no larger than an append", SOURCE, "http/wire/WireLimits",
+      edit("A result is no larger than an append", SOURCE, "transport/wire/WireLimits",
         "return Math.max(message, HeapShare.AMPLE_BYTES + SLACK);", "return message;", SAME_OUTCOME)
           .by(ExtremeRun::run),
-      edit("Nothing is written after a full queue has drained", SOURCE, "http/exchange/ServerExchange",
+      edit("Nothing is written after a full queue has drained", SOURCE, "transport/exchange/ServerExchange",
         "response.drainHandler(drained -> scheduleFlush());", "response.drainHandler(drained -> over = true);",
         SAME_OUTCOME).by(ExtremeRun::run),
-      edit("A request that was written counts as not sent", SOURCE, "http/exchange/ClientExchange",
+      edit("A request that was written counts as not sent", SOURCE, "transport/exchange/ClientExchange",
         "if (id <= lastWritten) {", "if (false) {", "exactly once", "linearizability").by(OVER_HTTP),
-      edit("An exchange is not opened again", SOURCE, "http/link/ReconnectingStream", "use(next);", "", "liveness")
+      edit("An exchange is not opened again", SOURCE, "transport/link/ReconnectingStream", "use(next);", "", "liveness")
         .by(OVER_HTTP));
   }
 }

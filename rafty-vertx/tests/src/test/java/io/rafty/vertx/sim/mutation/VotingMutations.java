@@ -36,7 +36,7 @@ final class VotingMutations {
       edit("Votes of an older term count", "Rafty 3", "protocol/raft/Election",
         "asked.preVote() == preVote && asked.term() == term", "asked.preVote() == preVote", "majority of votes")
         .byScenario("late-vote"),
-      edit("Half of the voters are a majority", "Rafty 14", "quorum/Quorum",
+      edit("Half of the voters are a majority", "Rafty 14", "protocol/raft/Quorum",
         "agreeing - majority(voters.size())", "agreeing - (voters.size() + 1) / 2", "majority of votes"),
       edit("The vote is kept in a new term", "Rafty 19", "protocol/raft/Replica",
         "self(), clusterId(), term, ServerId.NONE)", "self(), clusterId(), term, votedFor())", "liveness"),

@@ -1,9 +1,9 @@
 package io.rafty.vertx.sim.script;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
+import io.rafty.vertx.testkit.internal.SimDisk;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;

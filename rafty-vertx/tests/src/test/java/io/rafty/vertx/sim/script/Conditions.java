@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim.script;
 
 import io.rafty.vertx.Role;
-import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.internal.session.Envelope;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.spi.EntryType;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.rafty.vertx.sim.script;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
+import io.rafty.vertx.testkit.internal.Network;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;

@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim.story;
 
-import io.rafty.vertx.sim.story.StoryEvent.Kind;
+import io.rafty.vertx.testkit.internal.StoryEvent;
+import io.rafty.vertx.testkit.internal.StoryEvent.Kind;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim.story;
 
+import io.rafty.vertx.testkit.internal.StoryEvent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.sim.transport;
 
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpClientRequest;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.sim.transport;
 
-import io.rafty.vertx.sim.Network;
-import io.rafty.vertx.sim.SimClock;
-import io.rafty.vertx.sim.World;
+import io.rafty.vertx.testkit.internal.Network;
+import io.rafty.vertx.testkit.internal.SimClock;
+import io.rafty.vertx.testkit.internal.World;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

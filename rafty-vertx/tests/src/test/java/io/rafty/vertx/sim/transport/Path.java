@@ -1,6 +1,6 @@
 package io.rafty.vertx.sim.transport;
 
-import io.rafty.vertx.sim.Network;
+import io.rafty.vertx.testkit.internal.Network;
 import java.util.function.BooleanSupplier;
 
 /**

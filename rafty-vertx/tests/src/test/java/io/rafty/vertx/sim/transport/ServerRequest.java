@@ -1,6 +1,6 @@
 package io.rafty.vertx.sim.transport;
 
-import io.rafty.vertx.http.wire.WireVersion;
+import io.rafty.vertx.internal.transport.wire.WireVersion;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;

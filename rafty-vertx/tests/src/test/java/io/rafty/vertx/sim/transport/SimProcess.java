@@ -1,8 +1,8 @@
 package io.rafty.vertx.sim.transport;
 
-import io.rafty.vertx.sim.SimClock;
-import io.rafty.vertx.sim.SimEnv;
-import io.rafty.vertx.sim.World;
+import io.rafty.vertx.testkit.internal.SimClock;
+import io.rafty.vertx.testkit.internal.SimEnv;
+import io.rafty.vertx.testkit.internal.World;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.ext.web.Router;

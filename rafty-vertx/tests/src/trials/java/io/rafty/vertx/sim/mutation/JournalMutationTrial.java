@@ -30,10 +30,10 @@ class JournalMutationTrial {
       new Edit(JOURNAL, "oldest().map(Beginning::index).orElse(storage.lastIndex())", "storage.lastIndex()"),
       new Edit(JOURNAL, "files.works() ? folder.parked(ticket) : folder.find(ticket)", "folder.parked(ticket)"),
       new Edit(JOURNAL, "request.durable.fail(failure)", "request.durable.complete()"),
-      new Edit("log/journal/JournalFolder", "file.force();", ""),
-      new Edit("log/journal/JournalFolder", "disk.syncFolder();", ""),
-      new Edit("log/journal/Backlog", "storage.ticket(StateRecord.NO_TICKET);", ""),
-      new Edit("log/segments/StateRecord", "cutWrite, base, ticket);", "cutWrite, base, NO_TICKET);"));
+      new Edit("storage/journal/JournalFolder", "file.force();", ""),
+      new Edit("storage/journal/JournalFolder", "disk.syncFolder();", ""),
+      new Edit("storage/journal/Backlog", "storage.ticket(StateRecord.NO_TICKET);", ""),
+      new Edit("storage/segments/StateRecord", "cutWrite, base, ticket);", "cutWrite, base, NO_TICKET);"));
   }
 
   @ParameterizedTest

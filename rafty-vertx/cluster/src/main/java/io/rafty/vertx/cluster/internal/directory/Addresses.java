@@ -1,7 +1,7 @@
 package io.rafty.vertx.cluster.internal.directory;
 
 import io.rafty.vertx.cluster.ClusterOverview.Address;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

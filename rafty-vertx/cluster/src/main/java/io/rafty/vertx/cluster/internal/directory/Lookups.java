@@ -2,7 +2,7 @@ package io.rafty.vertx.cluster.internal.directory;
 
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.Self;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.cluster.internal.directory;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.node.BulkWork;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.BulkWork;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -4,7 +4,7 @@ import io.rafty.vertx.cluster.internal.directory.Directory.Listing;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.RollCall;
 import io.rafty.vertx.cluster.internal.group.Self;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.ArrayList;
 import java.util.Collection;

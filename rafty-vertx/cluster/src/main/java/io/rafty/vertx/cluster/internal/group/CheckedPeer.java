@@ -1,6 +1,6 @@
 package io.rafty.vertx.cluster.internal.group;
 
-import io.rafty.vertx.builtin.BuiltInMarker;
+import io.rafty.vertx.internal.util.BuiltInMarker;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;

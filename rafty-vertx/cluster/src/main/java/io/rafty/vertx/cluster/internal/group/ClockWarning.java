@@ -1,6 +1,6 @@
 package io.rafty.vertx.cluster.internal.group;
 
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;

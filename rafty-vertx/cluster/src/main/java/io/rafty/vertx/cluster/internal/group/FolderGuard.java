@@ -4,7 +4,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.internal.group.FolderReport.Stage;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.RecoveredLog;

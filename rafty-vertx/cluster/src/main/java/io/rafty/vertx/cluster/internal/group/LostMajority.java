@@ -3,7 +3,7 @@ package io.rafty.vertx.cluster.internal.group;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
-import io.rafty.vertx.quorum.Quorum;
+import io.rafty.vertx.internal.protocol.raft.Quorum;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.cluster.internal.group.MarkerHistory.Marker;
-import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.internal.node.loop.LocalNode;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.rafty.vertx.options.HostNames;
+import io.rafty.vertx.internal.options.HostNames;
 import java.util.Optional;
 import java.util.regex.Pattern;
 

@@ -8,7 +8,7 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.rafty.vertx.options.HostNames;
+import io.rafty.vertx.internal.options.HostNames;
 import io.vertx.core.Future;
 import io.vertx.core.spi.cluster.NodeInfo;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.cluster.internal.shared;
 
 import io.rafty.vertx.cluster.internal.group.Replica;
-import io.rafty.vertx.memory.HeapShare;
+import io.rafty.vertx.internal.memory.HeapShare;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.SharedStateMachine;
 import io.rafty.vertx.spi.SnapshotStore;

@@ -3,7 +3,7 @@ package io.rafty.vertx.cluster.internal.shared;
 import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
 import io.rafty.vertx.cluster.internal.group.DelegatingLock;
 import io.rafty.vertx.cluster.internal.group.Host;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedDataException;

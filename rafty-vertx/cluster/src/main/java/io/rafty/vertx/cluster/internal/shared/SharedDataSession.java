@@ -6,7 +6,7 @@ import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.cluster.internal.group.TokenFloor;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedDataOptions;
-import io.rafty.vertx.shared.jobs.JobSession;
+import io.rafty.vertx.shared.internal.jobs.JobSession;
 import io.vertx.core.Future;
 
 /**

@@ -1,6 +1,6 @@
 package io.rafty.vertx.cluster.internal.vertx;
 
-import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.internal.util.ExceptionSafeCalls;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.AsyncMap;

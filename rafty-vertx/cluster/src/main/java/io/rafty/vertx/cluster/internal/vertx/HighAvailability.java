@@ -8,7 +8,7 @@ import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.directory.Change;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Host;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;

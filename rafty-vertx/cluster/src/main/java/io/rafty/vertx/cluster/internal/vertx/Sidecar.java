@@ -2,8 +2,8 @@ package io.rafty.vertx.cluster.internal.vertx;
 
 import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
 import io.rafty.vertx.http.NameResolver;
-import io.rafty.vertx.node.BulkWork;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.BulkWork;
+import io.rafty.vertx.internal.node.Env;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

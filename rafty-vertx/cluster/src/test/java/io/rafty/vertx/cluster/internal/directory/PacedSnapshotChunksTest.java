@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.node.BulkWork;
-import io.rafty.vertx.node.PassingTime;
+import io.rafty.vertx.internal.node.BulkWork;
+import io.rafty.vertx.internal.node.PassingTime;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.rafty.vertx.Waiting;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.group.Timing;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.shared.RaftMap;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedStateMachine;

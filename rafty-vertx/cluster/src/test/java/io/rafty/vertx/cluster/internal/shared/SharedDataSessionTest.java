@@ -13,7 +13,7 @@ import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.cluster.internal.group.Storage;
-import io.rafty.vertx.node.PassingTime;
+import io.rafty.vertx.internal.node.PassingTime;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.SharedStateMachine;
 import io.vertx.core.Future;

@@ -9,7 +9,7 @@ import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
 import io.rafty.vertx.cluster.internal.vertx.SharedDataThrottle.CallSize;
 import io.rafty.vertx.cluster.internal.vertx.SharedDataThrottle.Kind;
-import io.rafty.vertx.node.PassingTime;
+import io.rafty.vertx.internal.node.PassingTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;

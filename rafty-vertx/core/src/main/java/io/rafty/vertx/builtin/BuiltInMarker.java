@@ -1,8 +1,0 @@
-package io.rafty.vertx.builtin;
-
-/**
- * Marks a log, snapshot store, peer or provider of this library. A node calls these directly, and wraps all other
- * implementations in runtime checks.
- */
-public interface BuiltInMarker {
-}

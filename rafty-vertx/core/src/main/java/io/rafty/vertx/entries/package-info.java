@@ -1,5 +1,0 @@
-/**
- * Log entries in memory: see {@link io.rafty.vertx.entries.EncodedEntryList}. They keep their wire layout, so a leader
- * encodes a command once, and a follower writes and applies it directly from the received bytes.
- */
-package io.rafty.vertx.entries;

@@ -1,2 +1,0 @@
-/** How the library's threads hand work to each other. Internal. */
-package io.rafty.vertx.eventloop;

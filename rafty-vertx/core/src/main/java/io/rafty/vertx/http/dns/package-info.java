@@ -1,2 +1,0 @@
-/** Resolves host names, and caches their addresses. Internal. */
-package io.rafty.vertx.http.dns;

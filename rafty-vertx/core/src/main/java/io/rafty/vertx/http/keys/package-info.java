@@ -1,2 +1,0 @@
-/** Reads and checks the files with the keys and certificates for TLS. Internal. */
-package io.rafty.vertx.http.keys;

@@ -1,2 +1,0 @@
-/** The connection to another server: the routing of requests, and the detection of dead exchanges. Internal. */
-package io.rafty.vertx.http.link;

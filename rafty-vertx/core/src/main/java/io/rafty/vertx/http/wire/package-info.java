@@ -1,2 +1,0 @@
-/** The wire format of messages and frames, with its versions and limits. Internal. */
-package io.rafty.vertx.http.wire;

@@ -1,0 +1,49 @@
+package io.rafty.vertx.internal.node.machine;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.internal.health.MemberReport;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * What a leader has learned about the code of the other members.
+ *
+ * @param ignoresSilent true if members without a report do not count, because the cluster has had no command yet
+ * @param versions the versions that all members have, and that are not recorded yet, by state machine
+ */
+public record UpgradeSurvey(List<Response> responses, boolean ignoresSilent, SortedMap<String, Integer> versions) {
+
+  /**
+   * True if each member has responded, and reads the formats of this level.
+   *
+   * @param formatLevel a constant of {@link MemberReport.Versions}
+   */
+  public boolean allRead(int formatLevel) {
+    return responses.stream()
+      .allMatch(each -> each.report.filter(report -> report.versions().formatLevel() >= formatLevel).isPresent());
+  }
+
+  /** A member and its report. The report is empty if the member did not respond. */
+  public record Response(Member member, Optional<MemberReport> report) {
+
+    /**
+     * The version of a state machine on this member. It counts as 0 if the member's release does not report reached
+     * versions, because that release would ignore the recorded version, and omit it from its snapshots.
+     */
+    public int version(String name) {
+      return report.map(MemberReport::versions).filter(versions -> versions.reached().isPresent())
+        .map(versions -> versions.ofMachine(name)).orElse(0);
+    }
+  }
+
+  /**
+   * The content of the entry that records an upgrade. No entry is written if both parts are empty.
+   *
+   * @param versions the versions that count as reached
+   * @param records for each state machine, the record that it gets in {@code applyUpgradeRecord} on every server
+   */
+  public record Decision(SortedMap<String, Integer> versions, JsonObject records) {
+  }
+}

@@ -1,0 +1,2 @@
+/** Applies entries, and monitors the state machine. The entry point is {@link Applier}. */
+package io.rafty.vertx.internal.node.machine;

@@ -1,2 +1,0 @@
-/** The records of the journal that groups share, and the entries that only it has. Not API. */
-package io.rafty.vertx.log.journal;

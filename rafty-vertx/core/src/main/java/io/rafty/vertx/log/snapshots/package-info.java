@@ -1,2 +1,0 @@
-/** The files of snapshots: their format, and how one replaces another. Not API. */
-package io.rafty.vertx.log.snapshots;

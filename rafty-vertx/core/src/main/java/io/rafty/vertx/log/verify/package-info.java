@@ -1,2 +1,0 @@
-/** Checks the files of a data folder without changing them. Internal. */
-package io.rafty.vertx.log.verify;

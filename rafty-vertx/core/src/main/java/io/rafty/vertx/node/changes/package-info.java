@@ -1,2 +1,0 @@
-/** Delivers the events of state machines to their readers. */
-package io.rafty.vertx.node.changes;

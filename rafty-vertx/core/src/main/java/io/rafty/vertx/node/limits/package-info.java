@@ -1,2 +1,0 @@
-/** The quota, which keeps the state of an application from exhausting a node. */
-package io.rafty.vertx.node.limits;

@@ -1,2 +1,0 @@
-/** Finds damage on the disk of a running server, and replaces the damaged files. */
-package io.rafty.vertx.node.repair;

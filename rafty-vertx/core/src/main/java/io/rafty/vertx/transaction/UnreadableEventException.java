@@ -1,9 +1,0 @@
-package io.rafty.vertx.transaction;
-
-/** This server's code cannot read a stored event completely. The message contains no event data. */
-public final class UnreadableEventException extends IllegalArgumentException {
-
-  public UnreadableEventException(String message, Throwable cause) {
-    super(message, cause);
-  }
-}

@@ -1,2 +1,0 @@
-/** The commands that ask running servers, and their client. Not API. */
-package io.rafty.vertx.tool.remote;

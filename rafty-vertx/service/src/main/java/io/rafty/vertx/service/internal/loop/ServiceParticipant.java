@@ -1,0 +1,190 @@
+package io.rafty.vertx.service.internal.loop;
+
+import io.rafty.vertx.internal.health.MemberReport;
+import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
+import io.rafty.vertx.internal.health.conditions.HealthConditions;
+import io.rafty.vertx.internal.node.NodeContext;
+import io.rafty.vertx.internal.node.machine.NodeParts;
+import io.rafty.vertx.internal.node.machine.StateMachineParticipant;
+import io.rafty.vertx.internal.node.machine.UpgradeSurvey;
+import io.rafty.vertx.internal.protocol.RaftCore;
+import io.rafty.vertx.internal.protocol.raft.LeaderFitness;
+import io.rafty.vertx.internal.protocol.raft.Ready;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** Runs all work of a node's services other than commands and queries, as one participant of the node's loop. */
+final class ServiceParticipant implements StateMachineParticipant {
+
+  private final EventQuota events;
+  private final HandlerFailureReporter failures;
+  private final HandlerMonitor handlers;
+  private final HandlerStatistics statistics;
+  private final List<BackgroundWorkDriver> tasks;
+  private final List<IndexMaintainer> indexes;
+  private final List<DeletedMigrationAdvisor> advisors;
+  private final StoredDataMonitor storedData;
+  private final SchemaAgreement schemas;
+  private final RaftCore core;
+  private final HealthConditions conditions;
+  private final NodeContext context;
+  private final SortedMap<String, TransactionalMachine> machines;
+  private final List<String> names;
+  /** True if this server has rejected a command because a version is not reached, and still waits for that version. */
+  private boolean lacksGuard;
+
+  ServiceParticipant(NodeParts node) {
+    this.context = node.context();
+    this.machines = TransactionalMachine.among(context.machines());
+    this.names = List.copyOf(machines.keySet());
+    this.events = new EventQuota(node);
+    this.failures = new HandlerFailureReporter(node);
+    this.handlers = new HandlerMonitor(node, machines, events);
+    this.statistics = new HandlerStatistics(node);
+    this.tasks = machines.entrySet().stream()
+      .map(each -> new BackgroundWorkDriver(node, each.getKey(), each.getValue())).toList();
+    this.indexes = machines.entrySet().stream()
+      .map(each -> new IndexMaintainer(node, each.getKey(), each.getValue())).toList();
+    this.advisors = machines.entrySet().stream()
+      .map(each -> new DeletedMigrationAdvisor(node, each.getKey(), each.getValue())).toList();
+    this.storedData = new StoredDataMonitor(node, machines);
+    this.schemas = new SchemaAgreement(node, machines);
+    this.core = node.core();
+    this.conditions = node.conditions();
+  }
+
+  @Override
+  public void beforeBatch(long now) {
+    events.update(now);
+    if (!lacksGuard && isAhead()) {
+      // a rejected command has no entry that would wake an idle leader, which could then hand over only much later
+      core.suspect(now);
+    }
+  }
+
+  @Override
+  public void committedWithProblem(String machine, CommandHandlerOutcome outcome) {
+    failures.report(outcome);
+  }
+
+  @Override
+  public void timerFailed(CommandHandlerOutcome.Bug bug) {
+    failures.failed(bug);
+  }
+
+  @Override
+  public void applied() {
+    events.dropExcess();
+    storedData.applied();
+    indexes.forEach(IndexMaintainer::look);
+    tasks.forEach(BackgroundWorkDriver::look);
+  }
+
+  @Override
+  public void caughtUp() {
+    storedData.caughtUp();
+  }
+
+  @Override
+  public void tickBetweenCommands(long now) {
+    events.dropExcess();
+  }
+
+  @Override
+  public boolean isSchemaUnconfirmed() {
+    return storedData.mayFindSchema() || storedData.mayRejectCode();
+  }
+
+  @Override
+  public boolean missesMigration() {
+    return storedData.missesMigration();
+  }
+
+  @Override
+  public boolean schemaBlocksRollback() {
+    return storedData.objectionToSnapshots().isPresent();
+  }
+
+  @Override
+  public Optional<String> lastingSchemaObstacle() {
+    return storedData.objectionToSnapshots().filter(any -> storedData.isSettled())
+      .map(difference -> difference + ", so a snapshot would prevent the rollback of this server: ask another"
+        + " server, or retry when the deployment is finished or rolled back");
+  }
+
+  @Override
+  public String schemaIds() {
+    return schemas.ownIds();
+  }
+
+  @Override
+  public MemberReport.Services reportPart() {
+    return new MemberReport.Services(Optional.of(events.usage()), Optional.of(schemas.ownSchemas()),
+      statistics.busiest());
+  }
+
+  @Override
+  public SurveyNeed schemaSurveyNeed() {
+    if (!schemas.isOpen()) {
+      return handlers.hasUnmarkedTimers() ? SurveyNeed.IN_BACKGROUND : SurveyNeed.NONE;
+    }
+    return schemas.isUnversioned() ? SurveyNeed.BEFORE_COMMANDS : SurveyNeed.IN_BACKGROUND;
+  }
+
+  @Override
+  public Optional<UpgradeSurvey.Decision> reviewSchemas(UpgradeSurvey survey) {
+    handlers.surveyed(survey);
+    return schemas.review(survey);
+  }
+
+  /**
+   * Tells the protocol how well the services could serve if this server led. This stays up to date, because each change
+   * of a condition causes a turn.
+   */
+  @Override
+  public void turn(Ready ready) {
+    core.appliedState().machineFitness(conditions.has(HealthConditionKind.SCHEMA_CHANGED) ? LeaderFitness.HANDS_OVER
+      : conditions.has(HealthConditionKind.INDEX_BUILDING) ? LeaderFitness.PREPARING
+      : !isAhead() ? LeaderFitness.FIT : lacksGuard ? LeaderFitness.AWAITS_VERSION : LeaderFitness.AHEAD);
+  }
+
+  /** True if the code of a service has a version that is not reached. Called in each turn, so it allocates nothing. */
+  private boolean isAhead() {
+    for (int i = 0; i < names.size(); i++) {
+      if (context.machines().version(names.get(i)) > context.machines().reached(names.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void findMissingGuard() {
+    Optional<String> missing = !isAhead() ? Optional.empty()
+      : machines.values().stream().flatMap(machine -> machine.missingGuards().stream()).findFirst();
+    if (missing.isPresent() && !lacksGuard) {
+      context.lines().advise(missing.get() + ". Until then, such commands are rejected unless a voter with the old code"
+        + " can lead. To avoid that, check step.version() first");
+    }
+    lacksGuard = missing.isPresent();
+  }
+
+  @Override
+  public void tick(long now) {
+    findMissingGuard();
+    tasks.forEach(BackgroundWorkDriver::look);
+    storedData.tick();
+    advisors.forEach(DeletedMigrationAdvisor::look);
+    indexes.forEach(IndexMaintainer::look);
+    handlers.tick(now);
+    events.tick(now);
+  }
+
+  @Override
+  public void abandon(String why) {
+    events.close();
+    handlers.close();
+    tasks.forEach(BackgroundWorkDriver::close);
+  }
+}

@@ -1,0 +1,180 @@
+package io.rafty.vertx.service.internal.loop;
+
+import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
+import io.rafty.vertx.internal.health.conditions.HealthConditions;
+import io.rafty.vertx.internal.node.BulkWork;
+import io.rafty.vertx.internal.node.NodeContext;
+import io.rafty.vertx.internal.node.machine.NodeParts;
+import io.rafty.vertx.internal.protocol.RaftCore;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Predicate;
+
+/**
+ * Reports mismatches between the code of this server's services and their stored data that do not stop the server from
+ * serving requests.
+ */
+final class StoredDataMonitor {
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final SortedMap<String, TransactionalMachine> machines;
+  private final HealthConditions conditions;
+  private final List<String> names;
+  private final long recoveredIndex;
+  private final BulkWork searching;
+
+  /** For each service, the schema status that was last reported as a condition. */
+  private final Map<String, SchemaStatus> reported = new HashMap<>();
+  private final Set<String> warned = new HashSet<>();
+  private boolean replayed;
+
+  StoredDataMonitor(NodeParts node, SortedMap<String, TransactionalMachine> machines) {
+    this.context = node.context();
+    this.core = node.core();
+    this.machines = machines;
+    this.conditions = node.conditions();
+    this.names = List.copyOf(machines.keySet());
+    this.recoveredIndex = core.lastIndex();
+    this.searching = new BulkWork(context.env());
+    machines.values().forEach(each -> each.warnings().forEach(context.lines()::adviseOnce));
+  }
+
+  private SchemaStatus own(String name) {
+    return Objects.requireNonNull(machines.get(name)).schemaStatus();
+  }
+
+  /** True once this server has applied the log that it found when it started. Until then, its data is outdated. */
+  private boolean hasReplayed() {
+    replayed |= core.lastApplied() >= Math.min(recoveredIndex, core.lastIndex());
+    return replayed;
+  }
+
+  /**
+   * True while the rest of the log may still contain the first schema of a service, which could be incompatible with
+   * this code.
+   */
+  boolean mayFindSchema() {
+    return !names.isEmpty() && !hasReplayed()
+      && names.stream().anyMatch(name -> own(name).recordedId().isEmpty());
+  }
+
+  /** True while this code may be misreading the data, and will be rejected unless a later entry records it. */
+  boolean mayRejectCode() {
+    return anyService(SchemaStatus.Facts::areInDoubt);
+  }
+
+  boolean missesMigration() {
+    return anyService(SchemaStatus.Facts::missesMigration);
+  }
+
+  private boolean anyService(Predicate<SchemaStatus.Facts> test) {
+    for (int i = 0; i < names.size(); i++) {
+      if (test.test(own(names.get(i)).facts())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the schema difference, if any, that would make a snapshot prevent the rollback of this server. */
+  Optional<String> objectionToSnapshots() {
+    for (int i = 0; i < names.size(); i++) {
+      SchemaStatus status = own(names.get(i));
+      if (status.snapshotChange().isPresent()) {
+        return status.snapshotChange();
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * True if the recorded schema may not change soon: this server has replayed its log, and is no leader that must
+   * record its schema or hand over.
+   */
+  boolean isSettled() {
+    return hasReplayed() && (!core.isLeader() || names.stream().allMatch(name -> own(name).unversioned().isEmpty()));
+  }
+
+  /**
+   * Updates the conditions after entries were applied, so that a deployment script sees a condition as soon as the
+   * server has caught up.
+   */
+  @SuppressWarnings("ReferenceEquality") // each change creates a new status object
+  void applied() {
+    for (int i = 0; i < names.size() && hasReplayed(); i++) {
+      SchemaStatus status = own(names.get(i));
+      if (reported.put(names.get(i), status) != status) {
+        report(HealthConditionKind.SCHEMA_CHANGED, names.get(i), describe(status));
+        status.facts().warnings().stream().filter(warned::add).forEach(context.lines()::advise);
+        search();
+      }
+    }
+  }
+
+  private static String describe(SchemaStatus status) {
+    if (status.unversioned().isEmpty() || status.conflict().isPresent()) {
+      return "";
+    }
+    return status.unversioned().get() + ", so servers with the previous code cannot read what this code writes. Roll"
+      + " this server back, and add a new field or constant with @Since. Or upgrade all other servers: that cannot be"
+      + " rolled back"
+      + (status.snapshotChange().isPresent() ? ". Until then, it takes no snapshots, and its log grows" : "");
+  }
+
+  void caughtUp() {
+    machines.values().forEach(TransactionalMachine::caughtUp);
+  }
+
+  void tick() {
+    applied();
+    if (!searching.isWaiting()) {
+      search();
+    }
+  }
+
+  private void search() {
+    if (names.isEmpty() || !hasReplayed() || core.appliedState().failedAt() > 0) {
+      return;
+    }
+    searching.begin(context.now());
+    boolean complete = true;
+    for (String name : names) {
+      UnreadableData data = Objects.requireNonNull(machines.get(name))
+        .findUnreadable(this::maySearch);
+      String detail = data.found().map(Throwable::getMessage).orElse("");
+      if ((data.complete() || data.found().isPresent()) && report(HealthConditionKind.DATA_UNREADABLE, name, detail)) {
+        data.found().map(Throwable::getCause).ifPresent(cause -> context.lines().trouble(detail, cause));
+      }
+      complete &= data.complete();
+    }
+    if (!complete) {
+      context.pause(searching, this::search);
+    }
+  }
+
+  /** True if the time budget allows a search to check one more timer or event. Called before each of them. */
+  private boolean maySearch() {
+    boolean hasTime = searching.hasTime();
+    if (hasTime) {
+      searching.spend(1, 0);
+    }
+    return hasTime;
+  }
+
+  /** Sets a condition, and returns true if it has changed. */
+  private boolean report(HealthConditionKind kind, String name, String detail) {
+    boolean changed = !conditions.detail(kind, name).equals(detail);
+    if (changed) {
+      conditions.set(kind, name, detail);
+      context.wake();
+    }
+    return changed;
+  }
+}

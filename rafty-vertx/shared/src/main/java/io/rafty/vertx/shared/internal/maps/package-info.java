@@ -1,0 +1,2 @@
+/** The maps, watches and counters that an application holds. Not API. */
+package io.rafty.vertx.shared.internal.maps;

@@ -1,2 +1,0 @@
-/** The locks, permits and elections that an application holds or waits for. Not API. */
-package io.rafty.vertx.shared.locks;

@@ -1,2 +1,0 @@
-/** The maps, watches and counters that an application holds. Not API. */
-package io.rafty.vertx.shared.maps;

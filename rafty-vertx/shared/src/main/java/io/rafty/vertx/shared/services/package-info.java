@@ -1,2 +1,0 @@
-/** The registry of services, which is built on maps and leases. Not API. */
-package io.rafty.vertx.shared.services;

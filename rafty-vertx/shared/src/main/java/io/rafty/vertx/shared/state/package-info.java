@@ -1,2 +1,0 @@
-/** The replicated state of shared data, and its snapshots. Not API. */
-package io.rafty.vertx.shared.state;
