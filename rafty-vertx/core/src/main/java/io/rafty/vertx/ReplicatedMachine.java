@@ -91,9 +91,7 @@ public interface ReplicatedMachine {
    * @return the lowest version. A member that does not answer counts with the {@link #reachedVersion()}, and so do all
    *     while no leader is known
    */
-  default Future<Integer> lowestVersion() {
-    return reachedVersion().compose(reached -> StateMachineVersionReader.lowest(node(), name(), reached));
-  }
+  Future<Integer> lowestVersion();
 
   /**
    * The version that all members have reached, as {@link StateMachine#versionReached} was told on this server. It is a

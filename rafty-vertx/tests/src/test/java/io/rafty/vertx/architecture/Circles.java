@@ -43,18 +43,13 @@ final class Circles extends ArchCondition<JavaClass> {
     "shared", names(".shared.."), "tool", names(".tool.."));
 
   /**
-   * The dependencies that compatibility makes unavoidable: a documented class cannot leave its package, and a
-   * documented default method cannot be removed.
+   * The dependencies that compatibility makes unavoidable: a documented class cannot leave its package.
    */
   private static final List<Forced> FORCED = List.of(
     // These classes assemble a server from parts that use the options and types of the root package
     new Forced(".(RaftVerticle|RaftGroups)", ".(log|http|input).* .internal.(node|storage|transport|server|groups).."),
     // This class also assembles such parts, and the ServiceLoader calls its constructor
     new Forced(".cluster.RaftClusterManager", ".cluster.internal.."),
-    // The default method backup() makes its Backup with BackupStream.of
-    new Forced(".RaftNode", ".internal.storage.snapshots.BackupStream"),
-    // The default method ReplicatedMachine.lowestVersion() reads the reports of the members
-    new Forced(".StateMachineVersionReader", ".internal.health.*"),
     // This record of the API must copy its List<LogEntry>, unless that list is an EncodedEntryList
     new Forced(".message.AppendEntries", ".internal.storage.entries.EncodedEntryList"));
 

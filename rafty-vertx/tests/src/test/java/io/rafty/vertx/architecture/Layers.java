@@ -31,7 +31,7 @@ final class Layers {
   private static final String WEB = "io.vertx.ext.web.. ";
   private static final String HEADERS = "io.netty..(HttpHeaderNames|HttpHeaderValues|AsciiString) ";
   private static final String PARTS = ".internal.node.. .log.* .internal.storage.StorageLocation "
-    + ".internal.storage.snapshots.BackupStream .internal.storage.verify.* .http.* .internal.transport.security.* "
+    + ".internal.storage.verify.* .http.* .internal.transport.security.* "
     + ".internal.transport.wire.GroupName .internal.server.* " + WEB;
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .internal.node.Env .log.InMemory* "
     + ".internal.options.* .http.(PeerAddress|NameResolver) .internal.transport.wire.GroupName "
@@ -134,7 +134,8 @@ final class Layers {
   private static final List<Row> CLASSES = List.of(
     new Row(".http.(IdempotencyKey|SecretGate)", "io.vertx.ext.auth.User"),
     // these classes assemble a server from its parts
-    new Row(".(RaftNode|RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
+    new Row(".(RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
+    new Row(".RaftNode", ".internal.server.NodeFactory"),
     new Row(".RaftGroups", ".internal.groups.(GroupCoordinator|DeployedGroup|ServerHealthConditions)"),
     new Row(".health.RaftMonitoring", WEB + ".http.Routes .metrics.RaftMeters(Options)? io.micrometer.."),
     // KeyReloader reports on the keys of a node, and Diagnosis waits for the node's next heartbeat
@@ -144,7 +145,7 @@ final class Layers {
     // these classes show the periodic jobs to operators
     new Row(".http.OperatorRoutes .page.ClusterPage", ".internal.node.loop.HostedJobs"),
     // these classes read a member's report, or contribute to it
-    new Row("..(StateMachineVersionReader|GroupCoordinator|PolledMeters|Overview|LeadCommand|PageLinks)",
+    new Row("..(GroupCoordinator|PolledMeters|Overview|LeadCommand|PageLinks)",
       ".internal.health.*"),
     // the page tells its node where it is mounted
     new Row(".page.ClusterPage", ".internal.server.PageAddresses"),
@@ -166,6 +167,8 @@ final class Layers {
     // these classes must tell a refused connection from a timeout, which does not prove that nothing listens
     new Row("..(ClientExchange|Inspection|RollCall)",
       "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
+    // a node turns its snapshot into a backup
+    new Row("..LocalNode", ".internal.storage.snapshots.BackupStream"),
     // a backup is read from a real folder
     new Row("..BackupReader", ".log.FolderDisk"),
     // a finding in the journal names the folder of the journal

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim.mutation;
 
+import io.rafty.vertx.Backup;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.NodeState;
@@ -125,6 +126,16 @@ final class ClientPlants {
     @Override
     public Future<SnapshotStore.Reader> snapshot() {
       return node.snapshot();
+    }
+
+    @Override
+    public Future<Backup> backup() {
+      return node.backup();
+    }
+
+    @Override
+    public Future<Integer> lowestVersion() {
+      return node.lowestVersion();
     }
 
     @Override

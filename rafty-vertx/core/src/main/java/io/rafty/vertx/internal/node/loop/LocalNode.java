@@ -1,5 +1,6 @@
 package io.rafty.vertx.internal.node.loop;
 
+import io.rafty.vertx.Backup;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
@@ -39,6 +40,7 @@ import io.rafty.vertx.internal.protocol.raft.Beat;
 import io.rafty.vertx.internal.session.Answer;
 import io.rafty.vertx.internal.session.MigratedCommand;
 import io.rafty.vertx.internal.spi.RejectionBeforeEncoding;
+import io.rafty.vertx.internal.storage.snapshots.BackupStream;
 import io.rafty.vertx.internal.util.ExceptionSafeCalls;
 import io.rafty.vertx.internal.util.Failures;
 import io.rafty.vertx.message.CommandRequest.Kind;
@@ -501,6 +503,11 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
   }
 
   @Override
+  public Future<Integer> lowestVersion() {
+    return requests.lowestVersion();
+  }
+
+  @Override
   public Future<Integer> reachedVersion() {
     return requests.reachedVersion();
   }
@@ -513,6 +520,11 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
   @Override
   public Future<SnapshotStore.Reader> snapshot() {
     return inbox.call(() -> loop().snapshot());
+  }
+
+  @Override
+  public Future<Backup> backup() {
+    return snapshot().map(BackupStream::of);
   }
 
   @Override

@@ -85,6 +85,11 @@ record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, 
   }
 
   @Override
+  public Future<Integer> lowestVersion() {
+    return reachedVersion().compose(reached -> StateMachineVersionReader.lowest(node, name(), reached));
+  }
+
+  @Override
   public Future<Integer> reachedVersion() {
     return inbox.call(() -> Future.succeededFuture(node.loop().reachedVersion(name)));
   }

@@ -1,5 +1,7 @@
-package io.rafty.vertx;
+package io.rafty.vertx.internal.node.loop;
 
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.internal.health.MemberReport;
 import io.vertx.core.Future;
