@@ -180,7 +180,16 @@ public final class ExtremeRun {
           : outcome.failed() ? outcome.cause() : "nothing"));
       }
       cluster.run(options.getRequestTimeout() < ENOUGH_MILLIS ? 20 : 0);
+      if (retryMayFillTheLeader(request)) {
+        cluster.run(ENOUGH_MILLIS);
+      }
     }
+  }
+
+  /** A follower repeats a slow command. That retry is an open request of the leader, even after the first response. */
+  private boolean retryMayFillTheLeader(Buffer request) {
+    return request.length() > BURST_BYTES && options.getHeartbeatInterval() < ENOUGH_MILLIS
+      && (options.getMaxPendingRequests() < BURST || options.getMaxPendingBytes() < (long) BURST * request.length());
   }
 
   /** Sends small commands that a follower may forward in one batch. Their results have all sizes. */
