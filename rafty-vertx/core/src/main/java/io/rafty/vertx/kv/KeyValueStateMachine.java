@@ -3,8 +3,7 @@ package io.rafty.vertx.kv;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.internal.spi.MeasuredStateMachine;
-import io.rafty.vertx.internal.spi.NumberSource;
+import io.rafty.vertx.internal.spi.BuiltInStateMachine;
 import io.rafty.vertx.kv.KvResult.Status;
 import io.rafty.vertx.kv.Values.Versioned;
 import io.vertx.core.Future;
@@ -18,7 +17,7 @@ import java.util.Optional;
  * committed command must never stop a server.
  */
 @SuppressWarnings("exports") // only a node uses the other interfaces
-public final class KeyValueStateMachine implements StateMachine, MeasuredStateMachine, NumberSource {
+public final class KeyValueStateMachine implements StateMachine, BuiltInStateMachine {
 
   private Values values = new Values();
   private boolean restoring;
@@ -46,6 +45,16 @@ public final class KeyValueStateMachine implements StateMachine, MeasuredStateMa
     return values.size();
   }
 
+  /**
+   * Not part of the API.
+   *
+   * @hidden
+   */
+  @Override
+  public boolean isMeasured() {
+    return true;
+  }
+
   /** An estimate of the heap that the keys and values take. Call this on the node's context only. */
   @Override
   public long heapBytes() {
@@ -71,7 +80,7 @@ public final class KeyValueStateMachine implements StateMachine, MeasuredStateMa
    */
   @Override
   public void raiseNumbers(long index, long floor, long idFloor) {
-    values.versionOffset(NumberSource.raised(index + values.versionOffset(), floor) - index);
+    values.versionOffset(BuiltInStateMachine.raised(index + values.versionOffset(), floor) - index);
   }
 
   /** Answers a {@link KvCommand.Operation#GET}. The result of anything else is {@link Status#BAD_COMMAND}. */

@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.internal.spi.NumberSource;
+import static io.rafty.vertx.internal.spi.BuiltInStateMachine.raised;
+
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,11 +23,11 @@ record RaisedNumbers(long idFloor, List<Jump> jumps) {
 
   /** Adds a restore. Its jump replaces that of the previous restore if no event was emitted between the two. */
   RaisedNumbers raise(long lastId, long lastEvent, long floor, long floorOfIds) {
-    Jump jump = new Jump(lastEvent, NumberSource.raised(position(lastEvent + 1) - 1, floor) - lastEvent);
+    Jump jump = new Jump(lastEvent, raised(position(lastEvent + 1) - 1, floor) - lastEvent);
     // An operator's next id replaces an earlier floor that no command has used. This is the way back for an application
     // that has turned out to need small ids, since a recovery cannot be repeated.
     boolean replacesFloor = floorOfIds != floor && floorOfIds > 0 && lastId <= floorOfIds;
-    return new RaisedNumbers(replacesFloor ? floorOfIds : NumberSource.raised(Math.max(lastId, idFloor), floorOfIds),
+    return new RaisedNumbers(replacesFloor ? floorOfIds : raised(Math.max(lastId, idFloor), floorOfIds),
       Stream.concat(jumps.stream().filter(earlier -> earlier.after < lastEvent), Stream.of(jump)).toList());
   }
 

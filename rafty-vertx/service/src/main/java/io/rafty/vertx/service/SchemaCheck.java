@@ -1,7 +1,6 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.internal.spi.IncompatibleCodeException;
-import io.rafty.vertx.internal.spi.RemovedNames;
 import io.rafty.vertx.service.internal.json.DeclaredSchema;
 import io.rafty.vertx.service.internal.json.OldDataDefaults;
 import io.rafty.vertx.service.internal.json.Schema;
@@ -78,7 +77,8 @@ final class SchemaCheck {
   /** Returns the exception for stored data that this code cannot read, and that later entries may have replaced. */
   IncompatibleCodeException unreadable(String difference, @Nullable Throwable cause, ServiceMetadata metadata) {
     return tooOld(difference, cause, metadata)
-      .orElseGet(() -> new IncompatibleCodeException(service, difference + ". " + RemovedNames.ADVICE, cause));
+      .orElseGet(() ->
+        new IncompatibleCodeException(service, difference + ". " + IncompatibleCodeException.OLD_DATA, cause));
   }
 
   /** Explains a failure to read stored data, if that data is older than this code requires. */

@@ -11,8 +11,6 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.internal.spi.AllFieldsMarker;
 import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import io.rafty.vertx.internal.spi.IncompatibleCodeException;
-import io.rafty.vertx.internal.spi.NumberSource;
-import io.rafty.vertx.internal.spi.RemovedNames;
 import io.rafty.vertx.internal.spi.WrongStateMachineKindException;
 import io.rafty.vertx.internal.util.ExceptionSafeCalls;
 import io.rafty.vertx.internal.util.Failures;
@@ -24,7 +22,6 @@ import io.rafty.vertx.service.internal.json.StrictRequestValidator;
 import io.rafty.vertx.service.internal.json.TypeSerializer;
 import io.rafty.vertx.service.internal.json.UnknownJsonNameException;
 import io.rafty.vertx.service.internal.loop.ConsumerRun;
-import io.rafty.vertx.service.internal.loop.EventRetainingStateMachine;
 import io.rafty.vertx.service.internal.loop.HandlerLimits;
 import io.rafty.vertx.service.internal.loop.HandlerTimer;
 import io.rafty.vertx.service.internal.loop.IndexStatus;
@@ -54,8 +51,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of {@link Service#create}: holds the service's state on one server. */
-final class TransactionalServiceStateMachine<S, E>
-    implements TransactionalMachine, EventRetainingStateMachine, NumberSource {
+final class TransactionalServiceStateMachine<S, E> implements TransactionalMachine {
 
   /** An empty request. As a command, it only advances the time. As a query, it returns the number of the last event. */
   static final Buffer NOTHING = Buffer.buffer(PendingBackgroundWork.NO_COMMAND);
@@ -741,7 +737,8 @@ final class TransactionalServiceStateMachine<S, E>
       return Future.succeededFuture();
     }
     return Future.failedFuture(failure instanceof UnknownJsonNameException
-      ? new IllegalArgumentException(Failures.message(failure) + ". " + RemovedNames.ADVICE, failure) : failure);
+      ? new IllegalArgumentException(Failures.message(failure) + ". " + IncompatibleCodeException.OLD_DATA, failure)
+      : failure);
   }
 
   /** Validates a command on the leader, before it is logged. An accepted command means the same in later versions. */

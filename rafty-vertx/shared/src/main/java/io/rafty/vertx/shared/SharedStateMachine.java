@@ -3,9 +3,7 @@ package io.rafty.vertx.shared;
 import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.internal.spi.ErasableHistory;
-import io.rafty.vertx.internal.spi.NumberSource;
-import io.rafty.vertx.internal.spi.ThreadSafeUrgency;
+import io.rafty.vertx.internal.spi.BuiltInStateMachine;
 import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.shared.MapChange.Kind;
 import io.rafty.vertx.shared.internal.access.StateAccess;
@@ -42,7 +40,7 @@ import java.util.Optional;
  * <p>On a Vert.x context, long work is done in slices of a few milliseconds, so that the node keeps answering
  * heartbeats: a snapshot, a restore, and a command that removes many entries or concerns many watchers.
  */
-public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency, ErasableHistory, NumberSource {
+public final class SharedStateMachine implements StateMachine, BuiltInStateMachine {
 
   /** A snapshot that keeps less than this, or than a quarter of the state, is not worth replacing. */
   private static final long NEGLIGIBLE_BYTES = 4 << 20;
@@ -117,6 +115,16 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
   @Override
   public boolean isUrgent(Buffer command) {
     return Command.isUrgent(command);
+  }
+
+  /**
+   * Not part of the API.
+   *
+   * @hidden
+   */
+  @Override
+  public boolean hasThreadSafeUrgency() {
+    return true;
   }
 
   private static Optional<Command> decode(Buffer bytes) {
@@ -235,7 +243,7 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
   @Override
   public void raiseNumbers(long index, long floor, long idFloor) {
     polls.begin(state);
-    state.skipRevisionsTo(NumberSource.raised(state.common().revision(), floor));
+    state.skipRevisionsTo(BuiltInStateMachine.raised(state.common().revision(), floor));
     polls.wakeAll();
     while (polls.answerOne(state) > 0) {
       // tells the watchers that already wait at a lost revision

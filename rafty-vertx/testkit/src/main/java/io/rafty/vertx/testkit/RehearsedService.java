@@ -2,25 +2,24 @@ package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.service.internal.loop.ConsumerRun;
-import io.rafty.vertx.service.internal.loop.EventRetainingStateMachine;
 import io.rafty.vertx.service.internal.loop.IndexStatus;
 import io.rafty.vertx.service.internal.loop.PendingBackgroundWork;
 import io.rafty.vertx.service.internal.loop.ServiceSummary;
 import io.rafty.vertx.service.internal.loop.TimerStatus;
+import io.rafty.vertx.service.internal.loop.TransactionalMachine;
 import io.rafty.vertx.service.internal.loop.UnreadableData;
 import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
  * Stands in for a service in a rehearsal. It never calls a consumer, and hides the work that is held from the node. Its
  * events count toward the heap and the quota, as on a real server.
  */
-final class RehearsedService extends SimulatedService implements EventRetainingStateMachine {
+final class RehearsedService extends SimulatedService {
 
   private final RehearsedServer server;
   private ServiceSummary.Removals removals = ServiceSummary.Removals.NONE;
@@ -90,38 +89,34 @@ final class RehearsedService extends SimulatedService implements EventRetainingS
     super.consumed(consumer, summary().lastEvent());
   }
 
-  private <T> T ofEvents(Function<EventRetainingStateMachine, T> call) {
-    return get("the events", own -> call.apply((EventRetainingStateMachine) own));
-  }
-
   @Override
   public long eventBytes() {
-    return ofEvents(EventRetainingStateMachine::eventBytes);
+    return get("the events", TransactionalMachine::eventBytes);
   }
 
   @Override
   public long backlogBytes() {
-    return ofEvents(EventRetainingStateMachine::backlogBytes);
+    return get("the events", TransactionalMachine::backlogBytes);
   }
 
   @Override
   public Set<String> neededCommands() {
-    return ofEvents(EventRetainingStateMachine::neededCommands);
+    return get("the events", TransactionalMachine::neededCommands);
   }
 
   @Override
   public void dropEvents(long keptBytes) {
-    run("dropping events", own -> ((EventRetainingStateMachine) own).dropEvents(keptBytes));
+    run("dropping events", own -> own.dropEvents(keptBytes));
   }
 
   @Override
   public void eraseHistory() {
-    run("erasing old events", own -> ((EventRetainingStateMachine) own).eraseHistory());
+    run("erasing old events", TransactionalMachine::eraseHistory);
   }
 
   @Override
   public Optional<String> whyHistoryRemains() {
-    return ofEvents(EventRetainingStateMachine::whyHistoryRemains);
+    return get("the events", TransactionalMachine::whyHistoryRemains);
   }
 
   /** True if the schema is recorded, all data has been read and indexed without a problem, and no work is pending. */

@@ -1,6 +1,6 @@
 package io.rafty.vertx.kill;
 
-import io.rafty.vertx.internal.spi.MeasuredStateMachine;
+import io.rafty.vertx.internal.spi.BuiltInStateMachine;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.service.Command;
@@ -90,7 +90,7 @@ final class HeapEstimates {
         KvCommand.put("key " + number, Buffer.buffer(new byte[40]), KvCommand.ANY))));
   }
 
-  private static void measure(String shape, MeasuredStateMachine machine, IntConsumer add) {
+  private static void measure(String shape, BuiltInStateMachine machine, IntConsumer add) {
     add.accept(1);
     long before = used() - machine.heapBytes();
     for (int number = 2; machine.heapBytes() < BYTES; number++) {

@@ -5,6 +5,7 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.internal.spi.BuiltInStateMachine;
 import io.rafty.vertx.internal.spi.LeaderExecutedStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -78,6 +79,15 @@ public final class Machines {
   /** The state machine of that name. Its state must not be used: a database may be closed. */
   public StateMachine named(String name) {
     return get(name).machine();
+  }
+
+  /** The state machine of that name, if it is built in. May be called from any thread. */
+  public Optional<BuiltInStateMachine> builtIn(String name) {
+    return get(name).builtIn();
+  }
+
+  public List<BuiltInStateMachine> builtIn() {
+    return byName.values().stream().flatMap(slot -> slot.builtIn().stream()).toList();
   }
 
   /** Calls a method that reads the state of that name. */

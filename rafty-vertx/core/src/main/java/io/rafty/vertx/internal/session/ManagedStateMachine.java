@@ -5,9 +5,9 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.internal.spi.BuiltInStateMachine;
 import io.rafty.vertx.internal.spi.IncompatibleCodeException;
 import io.rafty.vertx.internal.spi.LeaderExecutedStateMachine;
-import io.rafty.vertx.internal.spi.NumberSource;
 import io.rafty.vertx.internal.spi.WrongStateMachineKindException;
 import io.rafty.vertx.internal.storage.SnapshotLogCheck;
 import io.rafty.vertx.internal.storage.entries.ArrayBackedBuffer;
@@ -27,6 +27,8 @@ final class ManagedStateMachine {
 
   private final String name;
   private final StateMachine machine;
+  private final Optional<BuiltInStateMachine> builtIn;
+  private final Optional<LeaderExecutedStateMachine> transactions;
   private final Optional<Codec<?>> codec;
   private final Consumer<Buffer> decode;
   private final boolean borrows;
@@ -66,9 +68,9 @@ final class ManagedStateMachine {
     this.name = name;
     this.machine = machine;
     this.entryWriter = new Envelope.Writer(TransactionEntry.PREFIX + name);
-    if (machine instanceof LeaderExecutedStateMachine transactional) {
-      transactional.attach();
-    }
+    this.builtIn = machine instanceof BuiltInStateMachine own ? Optional.of(own) : Optional.empty();
+    this.transactions = machine instanceof LeaderExecutedStateMachine own ? Optional.of(own) : Optional.empty();
+    transactions.ifPresent(LeaderExecutedStateMachine::attach);
     this.codec = Objects.requireNonNull(machine.commandCodec(), "commandCodec() has returned null");
     this.decode = codec.isPresent() ? codec.get()::command : unchecked -> { };
     this.borrows = machine.borrowsCommands();
@@ -97,13 +99,17 @@ final class ManagedStateMachine {
       : call("apply()", () -> machine.apply(index, clusterMillis, command));
   }
 
+  Optional<BuiltInStateMachine> builtIn() {
+    return builtIn;
+  }
+
   boolean isTransactional() {
-    return machine instanceof LeaderExecutedStateMachine;
+    return transactions.isPresent();
   }
 
   /** The state machine, which must be transactional. */
   LeaderExecutedStateMachine transactions() {
-    return (LeaderExecutedStateMachine) machine;
+    return transactions.orElseThrow();
   }
 
   WrongStateMachineKindException wrongKind() {
@@ -145,16 +151,15 @@ final class ManagedStateMachine {
 
   /** Applies the entry of a restore or a recovery, unless the state contains it. */
   void raiseNumbers(long index, NumberFloor numbers) {
-    if (index > raisedUpTo && machine instanceof NumberSource source) {
-      source.raiseNumbers(index, numbers.floor(), numbers.idFloor());
+    if (index > raisedUpTo && builtIn.isPresent()) {
+      builtIn.get().raiseNumbers(index, numbers.floor(), numbers.idFloor());
       raisedUpTo = index;
     }
   }
 
   void checkCompatibility() {
-    if (isTransactional()) {
-      transactions().incompatibility().ifPresent(conflict -> objection = Optional.of(conflict));
-    }
+    transactions.flatMap(LeaderExecutedStateMachine::incompatibility)
+      .ifPresent(conflict -> objection = Optional.of(conflict));
   }
 
   /**

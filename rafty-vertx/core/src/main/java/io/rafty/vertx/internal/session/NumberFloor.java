@@ -1,13 +1,13 @@
 package io.rafty.vertx.internal.session;
 
-import io.rafty.vertx.internal.spi.NumberSource;
+import io.rafty.vertx.internal.spi.BuiltInStateMachine;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 
 /**
- * The floors to which a restore or a recovery raises the counters of each {@link NumberSource}.
+ * The floors to which a restore or a recovery raises the counters of each {@link BuiltInStateMachine}.
  *
  * <p>They are stored as JSON in a plain envelope, for a state machine name that no application can use. No client can
  * therefore send them, and release f0f00534 stops at them instead of repeating numbers.

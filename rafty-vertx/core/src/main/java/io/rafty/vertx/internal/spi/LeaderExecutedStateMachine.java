@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * A state machine whose handlers run only on the leader. The log carries their outcomes and writes instead of the
  * commands, and readers see a change only once it is applied. All methods are called on the node's thread.
  */
-public interface LeaderExecutedStateMachine extends StateMachine {
+public interface LeaderExecutedStateMachine extends StateMachine, BuiltInStateMachine {
 
   /**
    * A node calls this method before any other. If it is never called, the application has wrapped the state machine,

@@ -15,7 +15,7 @@ final class RestoreMutations {
 
   static List<Mutation> all() {
     return List.of(
-      RESTORES.catches("A restore leaves a counter above its floor as it is", "spi/NumberSource",
+      RESTORES.catches("A restore leaves a counter above its floor as it is", "spi/BuiltInStateMachine",
         "counter + floor : floor", "counter : floor"),
       RESTORES.catches("A snapshot lacks the numbers that a restore has raised", "service/ServiceMetadata",
         "numbers.raised = raised;", ""),

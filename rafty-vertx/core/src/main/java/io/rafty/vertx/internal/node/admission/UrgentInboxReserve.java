@@ -3,7 +3,7 @@ package io.rafty.vertx.internal.node.admission;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.internal.options.FixedLimits;
 import io.rafty.vertx.internal.session.Machines;
-import io.rafty.vertx.internal.spi.ThreadSafeUrgency;
+import io.rafty.vertx.internal.spi.BuiltInStateMachine;
 import io.vertx.core.Completable;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
@@ -66,7 +66,7 @@ public final class UrgentInboxReserve {
     if (shares == null || !RequestLimits.mayBeUrgent(command.length())) {
       return Optional.empty();
     }
-    boolean knowsUrgency = machines.named(machine) instanceof ThreadSafeUrgency;
+    boolean knowsUrgency = machines.builtIn(machine).filter(BuiltInStateMachine::hasThreadSafeUrgency).isPresent();
     if (knowsUrgency && !machines.named(machine).isUrgent(command)) {
       return Optional.empty();
     }

@@ -19,7 +19,7 @@ import io.rafty.vertx.internal.node.events.Instrumentation;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.protocol.raft.Ready;
 import io.rafty.vertx.internal.session.Envelope;
-import io.rafty.vertx.internal.spi.MeasuredStateMachine;
+import io.rafty.vertx.internal.spi.BuiltInStateMachine;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +48,7 @@ public final class StateQuota implements NodeLoopParticipant {
   private final RaftCore core;
   private final HealthConditions conditions;
   private final Instrumentation instrumentation;
-  private final List<MeasuredStateMachine> measured;
+  private final List<BuiltInStateMachine> measured;
   private final HeapUsage heap;
   private final long limit;
   private final long reserve;
@@ -64,8 +64,7 @@ public final class StateQuota implements NodeLoopParticipant {
     this.core = core;
     this.conditions = conditions;
     this.instrumentation = instrumentation;
-    this.measured = context.machines().names().stream().map(context.machines()::named)
-      .filter(MeasuredStateMachine.class::isInstance).map(MeasuredStateMachine.class::cast).toList();
+    this.measured = context.machines().builtIn().stream().filter(BuiltInStateMachine::isMeasured).toList();
     this.heap = heap;
     long option = context.options().getMaxStateBytes();
     this.limit = option != RaftOptions.DEFAULT_MAX_STATE_BYTES ? option
@@ -161,8 +160,7 @@ public final class StateQuota implements NodeLoopParticipant {
   /** Throws if a voter is full, and that command would make a key-value store larger. */
   public void admit(Envelope command) {
     if (voters.headroom(0) <= 0 && context.machines().has(command.machine())
-      && context.machines().named(command.machine()) instanceof MeasuredStateMachine machine
-      && machine.growsWith(command.command())) {
+      && context.machines().builtIn(command.machine()).filter(own -> own.growsWith(command.command())).isPresent()) {
       throw RejectedException.overloaded(OverloadCause.QUOTA, whyFull());
     }
   }
@@ -201,7 +199,7 @@ public final class StateQuota implements NodeLoopParticipant {
    */
   private void releaseDeleted() {
     boolean releasing = false;
-    for (MeasuredStateMachine machine : measured) {
+    for (BuiltInStateMachine machine : measured) {
       releasing |= core.appliedState().failedAt() == 0 && machine.releaseDeleted();
     }
     if (releasing) {

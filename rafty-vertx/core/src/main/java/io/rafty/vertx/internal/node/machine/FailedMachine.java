@@ -10,7 +10,6 @@ import io.rafty.vertx.internal.protocol.raft.Invariant;
 import io.rafty.vertx.internal.protocol.raft.SkippedEntryTracker;
 import io.rafty.vertx.internal.session.OutdatedServerException;
 import io.rafty.vertx.internal.spi.IncompatibleCodeException;
-import io.rafty.vertx.internal.spi.RemovedNames;
 import io.rafty.vertx.internal.spi.WrongStateMachineKindException;
 import io.rafty.vertx.internal.util.Failures;
 import io.rafty.vertx.internal.util.ShellWord;
@@ -117,7 +116,8 @@ final class FailedMachine {
     } else if (OutdatedServerException.causes(cause)) {
       state.failAt(first, last, "the state machine has failed at " + AppliedState.named(first, last) + " ("
         + Failures.message(cause) + "): upgrade this server. If it already runs the newest version, put back what that"
-        + " version has renamed or removed" + (lacksVersion() ? "" : ". " + RemovedNames.ADVICE), Cure.UPGRADE);
+        + " version has renamed or removed" + (lacksVersion() ? "" : ". " + IncompatibleCodeException.OLD_DATA),
+        Cure.UPGRADE);
     } else {
       noteTerm();
       own = Optional.of(new Failure(first, last, List.copyOf(termsLed)));

@@ -8,7 +8,7 @@ import io.rafty.vertx.internal.node.commands.CommandRouter;
 import io.rafty.vertx.internal.options.FixedLimits;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.session.MigratedCommand;
-import io.rafty.vertx.internal.spi.ErasableHistory;
+import io.rafty.vertx.internal.spi.BuiltInStateMachine;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,7 +37,7 @@ final class Erasure {
   private final Compaction compaction;
   private final SnapshotCoordinator snapshots;
   private final long roundMillis;
-  private final List<ErasableHistory> histories;
+  private final List<BuiltInStateMachine> histories;
   private Env.Timer timer = () -> { };
   private long nextRoundAt;
   private boolean isHistoryDue;
@@ -61,8 +61,7 @@ final class Erasure {
     this.compaction = compaction;
     this.snapshots = snapshots;
     this.roundMillis = context.options().getEraseWithin() / FixedLimits.ERASURE_ROUNDS;
-    this.histories = context.machines().names().stream().map(context.machines()::named)
-      .filter(ErasableHistory.class::isInstance).map(ErasableHistory.class::cast).toList();
+    this.histories = context.machines().builtIn();
     if (roundMillis > 0) {
       // The stored snapshot has an unknown age, and may date from before the option, so the first round replaces it.
       snapshotUpTo = compaction.newest() + 1;
@@ -116,7 +115,7 @@ final class Erasure {
   void eraseHistoryIfDue() {
     if (isHistoryDue) {
       isHistoryDue = false;
-      histories.forEach(ErasableHistory::eraseHistory);
+      histories.forEach(BuiltInStateMachine::eraseHistory);
     }
   }
 

@@ -8,7 +8,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.internal.options.FixedLimits;
 import io.rafty.vertx.internal.session.SessionMachine;
-import io.rafty.vertx.internal.spi.ThreadSafeUrgency;
+import io.rafty.vertx.internal.spi.BuiltInStateMachine;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -23,7 +23,12 @@ class UrgentInboxReserveTest {
   private static final Buffer PUT = Buffer.buffer("put");
   private static final Buffer RENEW = Buffer.buffer("renew");
 
-  private static final class Locks implements StateMachine, ThreadSafeUrgency {
+  private static final class Locks implements StateMachine, BuiltInStateMachine {
+
+    @Override
+    public boolean hasThreadSafeUrgency() {
+      return true;
+    }
 
     @Override
     public Future<Buffer> apply(long index, Buffer command) {

@@ -8,6 +8,7 @@ import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.limits.VoterQuotas;
 import io.rafty.vertx.internal.node.machine.NodeParts;
 import io.rafty.vertx.internal.protocol.RaftCore;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
@@ -22,7 +23,7 @@ final class EventQuota implements BacklogLimit {
    */
   private static final double HYSTERESIS = 0.9;
 
-  private record Counted(EventRetainingStateMachine machine, EventMemory.Part part) {
+  private record Counted(TransactionalMachine machine, EventMemory.Part part) {
   }
 
   private final NodeContext context;
@@ -35,14 +36,12 @@ final class EventQuota implements BacklogLimit {
   private long backlog;
   private boolean hasStopped;
 
-  EventQuota(NodeParts node) {
+  EventQuota(NodeParts node, Collection<TransactionalMachine> machines) {
     this.context = node.context();
     this.core = node.core();
     this.conditions = node.conditions();
     this.memory = node.heap().events();
-    this.services = context.machines().names().stream().map(context.machines()::named)
-      .filter(EventRetainingStateMachine.class::isInstance)
-      .map(machine -> new Counted((EventRetainingStateMachine) machine, memory.join())).toList();
+    this.services = machines.stream().map(machine -> new Counted(machine, memory.join())).toList();
     this.parts = services.stream().map(Counted::part).toList();
     this.voters = new VoterQuotas(context, core, node.inspection(), report -> report.features().services().backlog());
   }
@@ -51,7 +50,7 @@ final class EventQuota implements BacklogLimit {
   void dropExcess() {
     backlog = 0;
     for (int i = 0; i < services.size() && !hasStopped; i++) {
-      EventRetainingStateMachine machine = services.get(i).machine;
+      TransactionalMachine machine = services.get(i).machine;
       EventMemory.Part part = services.get(i).part;
       part.set(machine.eventBytes(), machine.backlogBytes());
       long kept = part.bytesToKeep();
@@ -94,7 +93,7 @@ final class EventQuota implements BacklogLimit {
   public boolean isNeededElsewhere(String command) {
     // The services of one node may wait for each other too. This runs for each command, so it uses no stream.
     for (int i = 0; i < services.size() && services.size() > 1; i++) {
-      EventRetainingStateMachine other = services.get(i).machine;
+      TransactionalMachine other = services.get(i).machine;
       if (other.backlogBytes() > 0 && other.neededCommands().contains(command)) {
         return true;
       }
@@ -110,7 +109,7 @@ final class EventQuota implements BacklogLimit {
 
   void tick(long now) {
     for (int i = 0; i < services.size(); i++) {
-      EventRetainingStateMachine machine = services.get(i).machine;
+      TransactionalMachine machine = services.get(i).machine;
       parts.get(i).needs(core.isLeader() && machine.backlogBytes() > 0 ? machine.neededCommands() : Set.of());
     }
     boolean wasFull = conditions.has(HealthConditionKind.BACKLOG_FULL);

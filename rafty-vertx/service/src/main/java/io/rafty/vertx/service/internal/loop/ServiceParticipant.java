@@ -39,7 +39,7 @@ final class ServiceParticipant implements StateMachineParticipant {
     this.context = node.context();
     this.machines = TransactionalMachine.among(context.machines());
     this.names = List.copyOf(machines.keySet());
-    this.events = new EventQuota(node);
+    this.events = new EventQuota(node, machines.values());
     this.failures = new HandlerFailureReporter(node);
     this.handlers = new HandlerMonitor(node, machines, events);
     this.statistics = new HandlerStatistics(node);

@@ -6,7 +6,6 @@ import io.rafty.vertx.internal.node.machine.ParticipatingStateMachine;
 import io.rafty.vertx.internal.node.machine.StateMachineParticipant;
 import io.rafty.vertx.internal.session.Machines;
 import io.rafty.vertx.internal.spi.LeaderExecutedStateMachine;
-import io.rafty.vertx.internal.spi.MeasuredStateMachine;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.Future;
@@ -14,6 +13,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -25,8 +25,7 @@ import java.util.function.Supplier;
  * kit puts a proxy between the participant and the state machine. All methods are called on the node's thread, and not
  * during a batch.
  */
-public interface TransactionalMachine extends LeaderExecutedStateMachine, MeasuredStateMachine,
-    ParticipatingStateMachine {
+public interface TransactionalMachine extends LeaderExecutedStateMachine, ParticipatingStateMachine {
 
   /** Returns those state machines of a node that implement this interface, by name. */
   static SortedMap<String, TransactionalMachine> among(Machines machines) {
@@ -48,6 +47,30 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   @Override
   default StateMachineParticipant join(NodeParts node) {
     return new ServiceParticipant(node);
+  }
+
+  @Override
+  default boolean isMeasured() {
+    return true;
+  }
+
+  /** Estimates the heap of the events in constant time. A proxy of the test kit counts events only in a rehearsal. */
+  default long eventBytes() {
+    return 0;
+  }
+
+  /** The part of {@link #eventBytes} that consumers still need, according to their committed positions. */
+  default long backlogBytes() {
+    return 0;
+  }
+
+  /** The class names of the commands, of any service, whose rejection has made a consumer of this service fail. */
+  default Set<String> neededCommands() {
+    return Set.of();
+  }
+
+  /** Drops the oldest events that no consumer needs, but never the latest, until at most {@code keptBytes} remain. */
+  default void dropEvents(long keptBytes) {
   }
 
   /** Sets the timer for the handlers. A proxy of the test kit ignores it, because its handlers run in virtual time. */
