@@ -334,7 +334,7 @@
               </excludedGroups>
               <!-- as an assert, an invariant that holds does nothing that a test could see -->
               <avoidCallsTo>
-                <param>io.rafty.vertx.internal.protocol.raft.Invariant</param>
+                <param>io.rafty.vertx.internal.util.Invariant</param>
               </avoidCallsTo>
               <threads>2</threads>
               <!-- a busy machine must not pass for a mutation that never ends -->

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.internal.protocol.raft.Invariant;
+import io.rafty.vertx.internal.util.Invariant;
 import io.rafty.vertx.service.internal.state.StateChange;
 import io.rafty.vertx.service.internal.state.StateStore;
 import java.util.ArrayDeque;

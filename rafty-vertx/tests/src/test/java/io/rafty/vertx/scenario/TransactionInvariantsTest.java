@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.internal.protocol.raft.Invariant;
+import io.rafty.vertx.internal.util.Invariant;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.sim.SimCluster;

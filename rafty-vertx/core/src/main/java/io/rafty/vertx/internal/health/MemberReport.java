@@ -20,6 +20,7 @@ import io.rafty.vertx.NodeVitals.Follower;
 import io.rafty.vertx.NodeVitals.SnapshotTransfer;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind.Impact;
+import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.protocol.raft.AppliedState.Cure;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -194,6 +195,11 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
 
   /** The free space that another member has last reported, {@code ago} milliseconds ago. */
   public record Sighting(long freeBytes, long ago) {
+  }
+
+  /** How well the member could lead, according to its conditions. */
+  public LeaderFitness fitness() {
+    return LeaderFitness.of(conditions.orElse(List.of()).stream().map(Condition::condition).toList());
   }
 
   public MemberReport with(Storage measured) {

@@ -1,10 +1,10 @@
 package io.rafty.vertx.internal.protocol;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.internal.protocol.raft.Invariant;
 import io.rafty.vertx.internal.protocol.raft.Progress;
 import io.rafty.vertx.internal.protocol.raft.Ready;
 import io.rafty.vertx.internal.protocol.raft.Replica;
+import io.rafty.vertx.internal.util.Invariant;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.spi.SnapshotMeta;

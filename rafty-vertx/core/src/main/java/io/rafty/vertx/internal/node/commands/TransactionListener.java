@@ -9,11 +9,10 @@ public interface TransactionListener {
   default void beforeBatch(long now) {
   }
 
-  /** Called when an entry has taken effect, if its handler has thrown an unexpected exception or caused a warning. */
-  default void committedWithProblem(String machine, CommandHandlerOutcome outcome) {
-  }
-
-  /** Called during a batch if the handler of a timer has failed, which causes no entry. */
-  default void timerFailed(CommandHandlerOutcome.Bug bug) {
+  /**
+   * Called if a handler has thrown an unexpected exception: when its entry has taken effect, or for a timer, which then
+   * causes no entry, during the batch.
+   */
+  default void handlerFailed(CommandHandlerOutcome.Bug bug) {
   }
 }

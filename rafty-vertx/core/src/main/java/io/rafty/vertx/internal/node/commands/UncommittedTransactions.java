@@ -5,7 +5,6 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.internal.node.BulkWork;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.protocol.RaftCore;
-import io.rafty.vertx.internal.protocol.raft.Invariant;
 import io.rafty.vertx.internal.session.Answer;
 import io.rafty.vertx.internal.session.Envelope;
 import io.rafty.vertx.internal.session.SessionId;
@@ -13,6 +12,7 @@ import io.rafty.vertx.internal.session.TransactionEntries;
 import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import io.rafty.vertx.internal.spi.EarlyRefusal;
 import io.rafty.vertx.internal.spi.LeaderExecutedStateMachine;
+import io.rafty.vertx.internal.util.Invariant;
 import io.vertx.core.Completable;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
@@ -222,13 +222,13 @@ public final class UncommittedTransactions {
     waitsForCommit = outcome == CommandHandlerOutcome.AFTER_COMMIT;
     if (outcome.rejection().isPresent()) {
       batchRejections++;
-      outcome.bug().ifPresent(listener::timerFailed);
+      outcome.bug().ifPresent(listener::handlerFailed);
       return outcome.rejection();
     }
     machine.uncommitted++;
     machine.newest = batch.nextIndex();
     add(machine.entries.withOutcome(envelope, predecessor, outcome), machine, id, deadline,
-      reporting(envelope, outcome, handler), batch);
+      reporting(outcome, handler), batch);
     return Optional.empty();
   }
 
@@ -246,10 +246,10 @@ public final class UncommittedTransactions {
 
   /** Returns a handler that reports the outcome's bug and warnings once its entry has taken effect. */
   @SuppressWarnings("ReferenceEquality")
-  private Completable<Answer> reporting(Envelope command, CommandHandlerOutcome outcome, Completable<Answer> handler) {
-    return outcome.bug().isEmpty() && outcome.warnings().isEmpty() ? handler : (answer, failure) -> {
+  private Completable<Answer> reporting(CommandHandlerOutcome outcome, Completable<Answer> handler) {
+    return outcome.bug().isEmpty() ? handler : (answer, failure) -> {
       if (failure == null && answer != Answer.VOID) {
-        listener.committedWithProblem(command.machine(), outcome);
+        outcome.bug().ifPresent(listener::handlerFailed);
       }
       handler.complete(answer, failure);
     };

@@ -6,6 +6,8 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.internal.health.MemberReport;
+import io.rafty.vertx.internal.health.conditions.HealthConditions;
+import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.memory.HeapUsage;
 import io.rafty.vertx.internal.node.ApplyStopwatch;
 import io.rafty.vertx.internal.node.Env;
@@ -22,7 +24,7 @@ import io.rafty.vertx.internal.node.limits.HeapWatch;
 import io.rafty.vertx.internal.node.limits.StateQuota;
 import io.rafty.vertx.internal.node.machine.AppliedIndexPersister;
 import io.rafty.vertx.internal.node.machine.Applier;
-import io.rafty.vertx.internal.node.machine.NodeParts;
+import io.rafty.vertx.internal.node.machine.MachineHost;
 import io.rafty.vertx.internal.node.machine.ParticipatingStateMachine;
 import io.rafty.vertx.internal.node.machine.StateMachineParticipant;
 import io.rafty.vertx.internal.node.peers.PeerCache;
@@ -49,6 +51,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 
 /**
@@ -105,8 +108,8 @@ final class NodeLoop {
     context.machine().started();
     core.appliedState().openWith(
       KeyScopes.opening(context.machine().commandCheck().firstEntryData(), core.lastIndex()));
-    ApplyStopwatch stopwatch = new ApplyStopwatch(env, context.options(), context.machines().names().stream()
-      .map(context.machines()::named).noneMatch(ParticipatingStateMachine.class::isInstance), context.lines()::advise);
+    SortedMap<String, ParticipatingStateMachine> services = ParticipatingStateMachine.among(context.machines());
+    ApplyStopwatch stopwatch = new ApplyStopwatch(env, context.options(), services.isEmpty(), context.lines()::advise);
     this.limits = limits;
     this.replies = new PendingReplies(context, core);
     this.peers = new Peers(context, core, peerCache, instrumentation, announcer.conditions(), hosting.idleLeaders(),
@@ -119,16 +122,19 @@ final class NodeLoop {
     this.snapshots = new SnapshotCoordinator(context, core, replies, peers, events, commands, announcer.conditions(),
       beginning.snapshot());
     this.repair = new DiskDamageRepair(context, core, snapshots, reads, announcer, beginning.repair());
-    StateMachineParticipant machines = ParticipatingStateMachine.among(context.machines()).join(new NodeParts(context,
-      core, commands, quota, heap, announcer.conditions(), instrumentation, inspection));
+    StateMachineParticipant machines = services.isEmpty() ? new StateMachineParticipant() { }
+      : services.firstEntry().getValue().join(new MachineHost(context, core, commands, quota, heap,
+        announcer.conditions(), instrumentation, inspection), services);
     commands.transactions().reportTo(machines);
     this.applier =
       new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection, quota, machines);
     this.farewell = new Farewell(context, core, commands);
     NodeLoopParticipant store = this::store;
+    // after the events, which update the conditions
+    NodeLoopParticipant fitness = ready -> updateFitness(announcer.conditions(), machines);
     this.features = new NodeLoopParticipant[] {peers, store, snapshots, repair, replies, applier, machines, marks,
       new OutvotedStatePersister(context, core, beginning.repair()), commands, reads, quota,
-      new HeapWatch(context, announcer.conditions(), heap), events, farewell};
+      new HeapWatch(context, announcer.conditions(), heap), events, fitness, farewell};
     this.forEntries = new NodeLoopParticipant[] {peers, store, replies, applier, commands, events::publishIndexes};
     long connectedBy = env.now() + DerivedProtocolTimeout.UNCALLABLE.millis(context.options());
     inspection.reportFeatures(() -> new MemberReport.Features(quota.reportPart(), quota.keys().reportPart(),
@@ -192,6 +198,11 @@ final class NodeLoop {
     for (int i = features.length - 1; i >= 0; i--) {
       features[i].abandon(why);
     }
+  }
+
+  private void updateFitness(HealthConditions conditions, StateMachineParticipant machines) {
+    LeaderFitness fitness = LeaderFitness.of(conditions.all());
+    core.appliedState().machineFitness(fitness.isReady() ? machines.versionFitness() : fitness);
   }
 
   /** The log's share of a turn. */

@@ -10,7 +10,7 @@ import io.rafty.vertx.internal.health.conditions.HealthConditions;
 import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.checks.ContractCheckingLog;
-import io.rafty.vertx.internal.node.machine.ParticipatingStateMachine;
+import io.rafty.vertx.internal.node.machine.ServiceStartupSteps;
 import io.rafty.vertx.internal.node.peers.ClusterCheck;
 import io.rafty.vertx.internal.node.peers.PeerCache;
 import io.rafty.vertx.internal.node.repair.ApprovedRepair;
@@ -95,7 +95,7 @@ final class NodeStartup {
       .compose(recovered -> repair.intactSnapshot(recovered,
         () -> step("SnapshotStore.open()", context.store()::open)).compose(snapshot -> {
           checkTogether(recovered, snapshot);
-          return ParticipatingStateMachine.among(context.machines()).aroundRestore(context, recovered, snapshot,
+          return new ServiceStartupSteps(context).around(recovered, snapshot,
             () -> checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot)));
         }))
       .compose(begin -> repair.markDataIntact().map(begin));

@@ -53,8 +53,8 @@ final class FormatSurvey {
       context.wake();
       if (core.term() == term && members.equals(core.state().configuration().everybody())) {
         handler.accept(new UpgradeSurvey(IntStream.range(0, others.size()).mapToObj(i ->
-          new UpgradeSurvey.Response(others.get(i), Optional.ofNullable(reports.get(i).result()))).toList(), false,
-          new TreeMap<>()));
+          new UpgradeSurvey.Response(others.get(i), Optional.ofNullable(reports.get(i).result()))).toList(),
+          List.of(), false, new TreeMap<>()));
       }
     });
   }

@@ -1,33 +1,33 @@
 package io.rafty.vertx.internal.node.machine;
 
-import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.session.Machines;
-import io.rafty.vertx.spi.RecoveredLog;
-import io.rafty.vertx.spi.SnapshotMeta;
-import io.vertx.core.Future;
-import java.util.Optional;
-import java.util.function.Supplier;
+import io.rafty.vertx.internal.spi.LeaderExecutedStateMachine;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/**
- * A state machine of the library that takes part in the start and in the loop of its node. The node asks only the first
- * such state machine, whose participant acts for all of them, because they share log entries and limits.
- */
-public interface ParticipatingStateMachine {
+/** The state machine of a service, which takes part in the start and in the loop of its node. */
+public interface ParticipatingStateMachine extends LeaderExecutedStateMachine {
 
-  /** The state machine that a node must ask, or a stand-in that does nothing. */
-  static ParticipatingStateMachine among(Machines machines) {
-    return machines.names().stream().map(machines::named).filter(ParticipatingStateMachine.class::isInstance)
-      .map(ParticipatingStateMachine.class::cast).findFirst().orElse(new ParticipatingStateMachine() { });
+  /** Returns such state machines of a node, by name. */
+  static SortedMap<String, ParticipatingStateMachine> among(Machines machines) {
+    SortedMap<String, ParticipatingStateMachine> all = new TreeMap<>();
+    machines.transactional().forEach((name, machine) -> {
+      if (machine instanceof ParticipatingStateMachine service) {
+        all.put(name, service);
+      }
+    });
+    return all;
   }
 
-  /** Wraps the step in which a starting node restores its state from the snapshot. */
-  default <T> Future<T> aroundRestore(NodeContext context, RecoveredLog log, Optional<SnapshotMeta> snapshot,
-                                      Supplier<Future<T>> restore) {
-    return restore.get();
-  }
+  /**
+   * Creates the participant for one run of the node. The node asks only the first of {@code all} its services, whose
+   * participant acts for the others too, because they share log entries and limits.
+   */
+  StateMachineParticipant join(MachineHost host, SortedMap<String, ParticipatingStateMachine> all);
 
-  /** Creates the participant for one run of the node. */
-  default StateMachineParticipant join(NodeParts node) {
-    return ready -> { };
-  }
+  /** Sets whether {@link #restore} converts a snapshot of {@code Service.of}, instead of rejecting it. */
+  void allowConversion(boolean allowed);
+
+  /** Whether the last {@link #restore} has converted a snapshot. */
+  boolean hasConverted();
 }

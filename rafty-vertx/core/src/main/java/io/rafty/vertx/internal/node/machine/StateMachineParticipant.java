@@ -1,8 +1,10 @@
 package io.rafty.vertx.internal.node.machine;
 
 import io.rafty.vertx.internal.health.MemberReport;
+import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.node.NodeLoopParticipant;
 import io.rafty.vertx.internal.node.commands.TransactionListener;
+import io.rafty.vertx.internal.protocol.raft.Ready;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
@@ -15,6 +17,15 @@ public interface StateMachineParticipant extends NodeLoopParticipant, Transactio
     IN_BACKGROUND,
     /** The leader must accept no command until the result is applied. */
     BEFORE_COMMANDS
+  }
+
+  @Override
+  default void turn(Ready ready) {
+  }
+
+  /** How well the versions of the services would let this server lead. */
+  default LeaderFitness versionFitness() {
+    return LeaderFitness.FIT;
   }
 
   /** Called after a batch of entries was applied, or a snapshot was restored. */

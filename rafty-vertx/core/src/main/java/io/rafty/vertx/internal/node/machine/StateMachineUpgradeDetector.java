@@ -119,7 +119,8 @@ final class StateMachineUpgradeDetector {
       && ExceptionSafeCalls.run(core::admit).isEmpty()
       && !(ignoresSilent && reports.stream().anyMatch(Future::failed) && core.appliedState().hasCommandsToApply());
     Optional<UpgradeSurvey.Decision> decision = !isUsable ? Optional.empty()
-      : participant.reviewSchemas(new UpgradeSurvey(responses, ignoresSilent, newVersions(responses, ignoresSilent)));
+      : participant.reviewSchemas(
+        new UpgradeSurvey(responses, successors(responses), ignoresSilent, newVersions(responses, ignoresSilent)));
     if (decision.isEmpty()) {
       // nothing was decided, so the first commands keep waiting, and the survey is repeated soon
       next = context.now() + context.options().getHeartbeatInterval();
@@ -133,6 +134,11 @@ final class StateMachineUpgradeDetector {
     if (!reached.isEmpty() || !records.isEmpty()) {
       notedAt = core.note(context.now(), context.machine().commandCheck().upgradeData(reached, records));
     }
+  }
+
+  private List<UpgradeSurvey.Response> successors(List<UpgradeSurvey.Response> responses) {
+    return core.successors().stream().flatMap(id -> responses.stream().filter(each -> each.member().id().equals(id)))
+      .filter(each -> each.report().isPresent() || core.liveFollowers().contains(each.member().id())).toList();
   }
 
   private SortedMap<String, Integer> newVersions(List<UpgradeSurvey.Response> responses, boolean ignoresSilent) {

@@ -10,10 +10,13 @@ import java.util.SortedMap;
 /**
  * What a leader has learned about the code of the other members.
  *
+ * @param successors the responses of the voters that may lead, the best successor first. It omits a silent voter unless
+ *     that voter may be alive
  * @param ignoresSilent true if members without a report do not count, because the cluster has had no command yet
  * @param versions the versions that all members have, and that are not recorded yet, by state machine
  */
-public record UpgradeSurvey(List<Response> responses, boolean ignoresSilent, SortedMap<String, Integer> versions) {
+public record UpgradeSurvey(List<Response> responses, List<Response> successors, boolean ignoresSilent,
+                            SortedMap<String, Integer> versions) {
 
   /**
    * True if each member has responded, and reads the formats of this level.

@@ -4,8 +4,10 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.health.conditions.HealthConditions;
+import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.storage.entries.EncodedEntryList;
 import io.rafty.vertx.internal.storage.entries.EncodedEntryRange;
+import io.rafty.vertx.internal.util.Invariant;
 import io.rafty.vertx.internal.util.ShellWord;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -165,7 +167,7 @@ public final class AppliedState {
     return unavailable() ? Integer.MAX_VALUE : delay > replica.options().getHeartbeatInterval() ? delay : 0;
   }
 
-  /** Sets how well the state machines could serve if this server led. */
+  /** Sets how well this server could serve if it led, according to its conditions and the versions of its code. */
   public void machineFitness(LeaderFitness fitness) {
     machineFitness = fitness;
   }

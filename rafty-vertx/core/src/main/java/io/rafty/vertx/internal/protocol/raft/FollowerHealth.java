@@ -2,6 +2,7 @@ package io.rafty.vertx.internal.protocol.raft;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -4,6 +4,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.internal.storage.entries.EncodedEntryList;
 import io.rafty.vertx.internal.storage.entries.EncodedEntryRange;
+import io.rafty.vertx.internal.util.Invariant;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.rafty.vertx.internal.protocol.raft;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -207,8 +208,7 @@ public final class LeaderPreference {
   }
 
   private boolean isFit(String id) {
-    return LeaderFitness.PREPARING.isWorseThan(health.fitness(id)) && !replica.applied().hasDiverged(id)
-      && !replica.applied().awaitsChoice();
+    return health.fitness(id).isReady() && !replica.applied().hasDiverged(id) && !replica.applied().awaitsChoice();
   }
 
   /**

@@ -5,6 +5,7 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.health.conditions.HealthConditions;
+import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.storage.entries.EncodedEntryList;
 import io.rafty.vertx.internal.storage.entries.EntryPayload;
 import io.rafty.vertx.internal.storage.entries.LogEntryEncoder;
@@ -308,7 +309,7 @@ public final class Leadership {
     follower.timeoutFactor(request.timeoutFactor());
     if (response.success()) {
       follower.applyDelay(response.applyDelay());
-      health.reported(follower, LeaderFitness.of(response));
+      health.reported(follower, LeaderFitness.decode(response.conflictIndex()));
       follower.uncallable(response.conflictTerm());
       follower.received(request.prevLogIndex());
       if (response.matchIndex() <= request.prevLogIndex() + request.entries().size()

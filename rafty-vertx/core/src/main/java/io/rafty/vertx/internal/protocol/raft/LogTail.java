@@ -2,6 +2,7 @@ package io.rafty.vertx.internal.protocol.raft;
 
 import io.rafty.vertx.internal.storage.entries.EncodedEntryList;
 import io.rafty.vertx.internal.storage.entries.EncodedEntryRange;
+import io.rafty.vertx.internal.util.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 

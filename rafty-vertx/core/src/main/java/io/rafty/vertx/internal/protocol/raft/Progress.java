@@ -3,6 +3,7 @@ package io.rafty.vertx.internal.protocol.raft;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.storage.entries.EncodedEntryList;
 import io.rafty.vertx.message.AppendEntries;
 import java.util.ArrayDeque;

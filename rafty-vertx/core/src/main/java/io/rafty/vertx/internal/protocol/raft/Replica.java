@@ -12,6 +12,7 @@ import io.rafty.vertx.internal.health.conditions.HealthConditions;
 import io.rafty.vertx.internal.options.Addresses;
 import io.rafty.vertx.internal.storage.entries.EncodedEntryList;
 import io.rafty.vertx.internal.storage.entries.EncodedEntryRange;
+import io.rafty.vertx.internal.util.Invariant;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;

@@ -1,5 +1,6 @@
 package io.rafty.vertx.internal.protocol.raft;
 
+import io.rafty.vertx.internal.util.Invariant;
 import io.rafty.vertx.spi.TermRun;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.rafty.vertx.internal.protocol.raft;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.internal.util.Invariant;
 import io.rafty.vertx.spi.HardState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.rafty.vertx.internal.protocol.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.protocol.CoreBench;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import java.util.List;
@@ -20,7 +21,7 @@ class LeaderFitnessTest {
   void theFitnessAndTheDelayShareOneField(LeaderFitness fitness, long delay, long field) {
     assertEquals(field, fitness.encodeWith(delay));
     AppendEntriesResponse response = new AppendEntriesResponse(1, true, 1, 0, field);
-    assertEquals(fitness, LeaderFitness.of(response));
+    assertEquals(fitness, LeaderFitness.decode(response.conflictIndex()));
     assertEquals(delay, response.applyDelay());
   }
 
@@ -31,7 +32,7 @@ class LeaderFitnessTest {
 
   @Test
   void anUnknownValueIsTheWorstCase() {
-    assertEquals(LeaderFitness.HANDS_OVER, LeaderFitness.of(new AppendEntriesResponse(1, true, 1, 0, 7L << 32)));
+    assertEquals(LeaderFitness.HANDS_OVER, LeaderFitness.decode(7L << 32));
   }
 
   @Test
@@ -47,6 +48,6 @@ class LeaderFitnessTest {
     CoreBench follower = CoreBench.of(List.of("a", "b", "c"), 1, 1, 1);
     follower.core().appliedState().compared(Map.of("a", true, "b", false, "c", false));
     long call = follower.append(1, "b", 2, 1, 2);
-    assertEquals(LeaderFitness.HANDS_OVER, LeaderFitness.of(follower.sync().appendAnswer(call)));
+    assertEquals(LeaderFitness.HANDS_OVER, LeaderFitness.decode(follower.sync().appendAnswer(call).conflictIndex()));
   }
 }

@@ -9,6 +9,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.protocol.CoreBench;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.spi.SnapshotMeta;

@@ -3,7 +3,6 @@ package io.rafty.vertx.tool.internal.remote;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
-import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.status.ServerStatus;
 import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.rafty.vertx.tool.internal.terminal.Format;
@@ -77,7 +76,7 @@ public final class LeadCommand implements Callable<Integer> {
 
   /**
    * Chooses among the fit voters of the leader's priority that lead at least two groups fewer. If several lead equally
-   * few groups, the leader's order of successors decides. Leaders of released versions report no such order.
+   * few groups, the leader's order of successors decides.
    */
   private Optional<String> lessBusy(Cluster cluster, Configuration members, Map<String, Integer> counts) {
     String leader = cluster.contact().leader();
@@ -93,18 +92,11 @@ public final class LeadCommand implements Callable<Integer> {
       .forEach(server -> silent.add(server.getString("id")));
     List<String> order = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
       .flatMap(server -> Overview.report(server).features().protocol().successors()).orElse(List.of());
-    return servers.stream().filter(LeadCommand::isFit).map(server -> server.getString("id"))
-      .filter(candidates::contains)
+    return servers.stream().filter(server -> Overview.is(server, ServerStatus.Condition.WELL))
+      .filter(server -> Overview.report(server).fitness().isReady())
+      .map(server -> server.getString("id")).filter(candidates::contains)
       .min(Comparator.comparing((String other) -> counts.getOrDefault(other, 0))
         .thenComparing(other -> order.contains(other) ? order.indexOf(other) : order.size()));
-  }
-
-  /** False if the server is not healthy, or would pass the leadership on because of its indexes or its schema. */
-  private static boolean isFit(JsonObject server) {
-    return Overview.is(server, ServerStatus.Condition.WELL)
-      && Overview.report(server).conditions().orElse(List.of()).stream().noneMatch(each ->
-        HealthConditionKind.INDEX_BUILDING.is(each.condition())
-          || HealthConditionKind.SCHEMA_CHANGED.is(each.condition()));
   }
 
   private int leadIn(Cluster cluster) {

@@ -3,11 +3,7 @@ package io.rafty.vertx.service.internal.loop;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.health.conditions.HealthConditions;
 import io.rafty.vertx.internal.node.NodeContext;
-import io.rafty.vertx.internal.node.commands.CommandRouter;
-import io.rafty.vertx.internal.node.events.Instrumentation;
-import io.rafty.vertx.internal.node.machine.NodeParts;
-import io.rafty.vertx.internal.protocol.RaftCore;
-import io.rafty.vertx.internal.session.Envelope;
+import io.rafty.vertx.internal.node.machine.MachineHost;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import java.util.Optional;
@@ -24,11 +20,8 @@ final class BackgroundWorkDriver {
   /** How often to check whether a failed or paused migration may be retried. */
   private static final long MIGRATION_POLL_MILLIS = 1000;
 
+  private final MachineHost host;
   private final NodeContext context;
-  private final RaftCore core;
-  private final CommandRouter commands;
-  private final HealthConditions conditions;
-  private final Instrumentation instrumentation;
   private final String name;
   private final TransactionalMachine machine;
   private final Map<String, EventConsumerDispatcher> consumers = new TreeMap<>();
@@ -40,20 +33,12 @@ final class BackgroundWorkDriver {
   private long progressAt;
 
   /** Creates the driver for the state machine with this name. */
-  BackgroundWorkDriver(NodeParts node, String name, TransactionalMachine machine) {
-    this.context = node.context();
-    this.core = node.core();
-    this.commands = node.commands();
-    this.conditions = node.conditions();
-    this.instrumentation = node.instrumentation();
+  BackgroundWorkDriver(MachineHost host, String name, TransactionalMachine machine) {
+    this.host = host;
+    this.context = host.context();
     this.name = name;
     this.machine = machine;
-    machine.useClusterId(core::clusterId);
-  }
-
-  private boolean leads() {
-    return core.isLeader() && context.machine().commandCheck().hasOpened(core.term())
-      && !core.appliedState().isStopped();
+    machine.useClusterId(host::clusterId);
   }
 
   /**
@@ -61,23 +46,23 @@ final class BackgroundWorkDriver {
    * a task has ended.
    */
   void look() {
-    PendingBackgroundWork work = machine.backgroundWork(commands.timeForQueries());
+    PendingBackgroundWork work = machine.backgroundWork(host.clusterMillis());
     if (work.equals(PendingBackgroundWork.NONE) && reported.equals(PendingBackgroundWork.NONE)) {
       return;
     }
-    boolean leads = leads();
+    boolean leads = host.isServingLeader();
     for (PendingBackgroundWork.ConsumerState removed : reported.consumers()) {
       if (work.consumers().stream().noneMatch(each -> each.name().equals(removed.name()))) {
-        instrumentation.tell(to -> to.consumerLag(name, removed.name(), 0));
-        report(HealthConditionKind.CONSUMER_BEHIND, subject(removed), "");
+        host.measure(to -> to.consumerLag(name, removed.name(), 0));
+        host.report(HealthConditionKind.CONSUMER_BEHIND, subject(removed), "");
       }
     }
     reported = work;
     for (PendingBackgroundWork.ConsumerState consumer : work.consumers()) {
       EventConsumerDispatcher calls = consumers.computeIfAbsent(consumer.name(), this::newDispatcher);
       calls.look(leads, consumer);
-      instrumentation.tell(to -> to.consumerLag(name, consumer.name(), consumer.lag()));
-      report(HealthConditionKind.CONSUMER_BEHIND, subject(consumer), leads ? calls.trouble(consumer) : "");
+      host.measure(to -> to.consumerLag(name, consumer.name(), consumer.lag()));
+      host.report(HealthConditionKind.CONSUMER_BEHIND, subject(consumer), leads ? calls.trouble(consumer) : "");
     }
     report(work.migration().filter(any -> leads));
     if (leads && work.needsEntry() && !entryUnderway) {
@@ -94,8 +79,8 @@ final class BackgroundWorkDriver {
     // the key includes the cluster id, because the consumers of a restored cluster count on from the backup
     return new EventConsumerDispatcher(context, machine, consumer,
       event -> machine.clusterOfEvent(event) + ":" + (name.isEmpty() ? "" : name + ":") + consumer + ":",
-      this::leads, this::look,
-      (succeeded, nanos) -> instrumentation.tell(to -> to.consumerEnded(name, consumer, succeeded, nanos)));
+      host::isServingLeader, this::look,
+      (succeeded, nanos) -> host.measure(to -> to.consumerEnded(name, consumer, succeeded, nanos)));
   }
 
   private String subject(PendingBackgroundWork.ConsumerState consumer) {
@@ -103,9 +88,9 @@ final class BackgroundWorkDriver {
   }
 
   private void report(Optional<PendingBackgroundWork.MigrationState> migration) {
-    report(HealthConditionKind.MIGRATING, name,
+    host.report(HealthConditionKind.MIGRATING, name,
       migration.filter(state -> state.failure().isEmpty()).map(this::progress).orElse(""));
-    report(HealthConditionKind.MIGRATION_FAILED, name, migration.flatMap(MigrationMessages::failure).orElse(""));
+    host.report(HealthConditionKind.MIGRATION_FAILED, name, migration.flatMap(MigrationMessages::failure).orElse(""));
     boolean waits = migration.filter(state -> state.failure().isPresent() || state.pause().isPresent()).isPresent();
     if (waits && !pollPending) {
       pollPending = true;
@@ -126,13 +111,6 @@ final class BackgroundWorkDriver {
     return progress;
   }
 
-  private void report(HealthConditionKind kind, String subject, String detail) {
-    if (!conditions.detail(kind, subject).equals(detail)) {
-      conditions.set(kind, subject, detail);
-      context.wake();
-    }
-  }
-
   /**
    * Sends an entry without a command. Only one such entry is in flight at a time, so that commands get their turn
    * between the steps of a migration.
@@ -143,14 +121,12 @@ final class BackgroundWorkDriver {
       entryUnderway = false;
       look();
     };
-    commands.perform(context.now(), new Envelope.Writer(name)
-      .plain(Buffer.buffer(PendingBackgroundWork.NO_COMMAND)),
-      (answer, failure) -> {
-        if (failure == null) {
-          context.later(ended);
-        } else {
-          context.after(context.options().getHeartbeatInterval(), ended);
-        }
-      });
+    host.send(name, Buffer.buffer(PendingBackgroundWork.NO_COMMAND), (answer, failure) -> {
+      if (failure == null) {
+        context.later(ended);
+      } else {
+        context.after(context.options().getHeartbeatInterval(), ended);
+      }
+    });
   }
 }

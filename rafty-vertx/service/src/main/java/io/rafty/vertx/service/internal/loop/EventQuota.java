@@ -2,12 +2,9 @@ package io.rafty.vertx.service.internal.loop;
 
 import io.rafty.vertx.internal.health.QuotaUsage;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
-import io.rafty.vertx.internal.health.conditions.HealthConditions;
 import io.rafty.vertx.internal.memory.EventMemory;
-import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.limits.VoterQuotas;
-import io.rafty.vertx.internal.node.machine.NodeParts;
-import io.rafty.vertx.internal.protocol.RaftCore;
+import io.rafty.vertx.internal.node.machine.MachineHost;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -26,9 +23,7 @@ final class EventQuota implements BacklogLimit {
   private record Counted(TransactionalMachine machine, EventMemory.Part part) {
   }
 
-  private final NodeContext context;
-  private final RaftCore core;
-  private final HealthConditions conditions;
+  private final MachineHost host;
   private final EventMemory memory;
   private final List<Counted> services;
   private final List<EventMemory.Part> parts;
@@ -36,14 +31,12 @@ final class EventQuota implements BacklogLimit {
   private long backlog;
   private boolean hasStopped;
 
-  EventQuota(NodeParts node, Collection<TransactionalMachine> machines) {
-    this.context = node.context();
-    this.core = node.core();
-    this.conditions = node.conditions();
-    this.memory = node.heap().events();
+  EventQuota(MachineHost host, Collection<TransactionalMachine> machines) {
+    this.host = host;
+    this.memory = host.heap().events();
     this.services = machines.stream().map(machine -> new Counted(machine, memory.join())).toList();
     this.parts = services.stream().map(Counted::part).toList();
-    this.voters = new VoterQuotas(context, core, node.inspection(), report -> report.features().services().backlog());
+    this.voters = host.backlogQuotas();
   }
 
   /** Called after entries were applied or a snapshot was restored, and at each tick between commands. */
@@ -110,13 +103,13 @@ final class EventQuota implements BacklogLimit {
   void tick(long now) {
     for (int i = 0; i < services.size(); i++) {
       TransactionalMachine machine = services.get(i).machine;
-      parts.get(i).needs(core.isLeader() && machine.backlogBytes() > 0 ? machine.neededCommands() : Set.of());
+      parts.get(i).needs(host.isLeader() && machine.backlogBytes() > 0 ? machine.neededCommands() : Set.of());
     }
-    boolean wasFull = conditions.has(HealthConditionKind.BACKLOG_FULL);
+    boolean wasFull = host.conditions().has(HealthConditionKind.BACKLOG_FULL);
     if (backlog == 0 && !wasFull) {
       return;
     }
-    if (core.isLeader() && voters.headroom(0) <= 0) {
+    if (host.isLeader() && voters.headroom(0) <= 0) {
       // refresh the quotas now, so that the next command is not rejected because of a voter that has room again
       update(now);
     }
@@ -124,8 +117,9 @@ final class EventQuota implements BacklogLimit {
     boolean isFull = backlog >= memory.minimum(memory.share()) * (wasFull ? HYSTERESIS : 1)
       && usage.processBytes() >= usage.limitBytes() * (wasFull ? HYSTERESIS : 1);
     if (isFull != wasFull) {
-      conditions.set(HealthConditionKind.BACKLOG_FULL, !isFull ? "" : "the events that the consumers of all services"
-        + " have not handled fill their share of this server's heap" + (context.options().isReadReplica() ? ""
+      host.conditions().set(HealthConditionKind.BACKLOG_FULL, !isFull ? "" : "the events that the consumers of all"
+        + " services have not handled fill their share of this server's heap"
+        + (host.context().options().isReadReplica() ? ""
           : ", so commands that emit events are rejected while this server is a voter")
         + ": fix the consumers that the leaders report as consumer-behind");
     }

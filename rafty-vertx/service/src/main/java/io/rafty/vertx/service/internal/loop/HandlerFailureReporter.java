@@ -1,8 +1,6 @@
 package io.rafty.vertx.service.internal.loop;
 
-import io.rafty.vertx.internal.node.NodeContext;
-import io.rafty.vertx.internal.node.events.Instrumentation;
-import io.rafty.vertx.internal.node.machine.NodeParts;
+import io.rafty.vertx.internal.node.machine.MachineHost;
 import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import io.rafty.vertx.spi.RaftMeasurements;
 
@@ -16,29 +14,23 @@ final class HandlerFailureReporter {
   private static final int STACK_TRACES_PER_SECOND = 10;
   private static final long MILLIS_PER_SECOND = 1000;
 
-  private final NodeContext context;
-  private final Instrumentation instrumentation;
+  private final MachineHost host;
   private long secondEnds = Long.MIN_VALUE;
   private int stackTraces;
 
-  HandlerFailureReporter(NodeParts node) {
-    this.context = node.context();
-    this.instrumentation = node.instrumentation();
-  }
-
-  void report(CommandHandlerOutcome outcome) {
-    outcome.bug().ifPresent(this::failed);
+  HandlerFailureReporter(MachineHost host) {
+    this.host = host;
   }
 
   void failed(CommandHandlerOutcome.Bug bug) {
-    instrumentation.tell(RaftMeasurements::handlerFailed);
-    long now = context.now();
+    host.measure(RaftMeasurements::handlerFailed);
+    long now = host.context().now();
     if (now >= secondEnds) {
       secondEnds = now + MILLIS_PER_SECOND;
       stackTraces = 0;
     }
     if (stackTraces++ < STACK_TRACES_PER_SECOND) {
-      context.lines().trouble("the handler of " + bug.command() + " has failed", bug.cause());
+      host.context().lines().trouble("the handler of " + bug.command() + " has failed", bug.cause());
     }
   }
 }

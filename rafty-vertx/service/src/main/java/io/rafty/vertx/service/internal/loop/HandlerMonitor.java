@@ -2,22 +2,17 @@ package io.rafty.vertx.service.internal.loop;
 
 import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
-import io.rafty.vertx.internal.health.conditions.HealthConditions;
 import io.rafty.vertx.internal.memory.HeapUsage;
 import io.rafty.vertx.internal.memory.StateQuotaSizes;
 import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.internal.node.NodeContext;
-import io.rafty.vertx.internal.node.events.Instrumentation;
-import io.rafty.vertx.internal.node.limits.StateQuota;
-import io.rafty.vertx.internal.node.machine.NodeParts;
+import io.rafty.vertx.internal.node.machine.MachineHost;
 import io.rafty.vertx.internal.node.machine.UpgradeSurvey;
-import io.rafty.vertx.internal.protocol.RaftCore;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the services of a node their limits, and reports slow handlers, and late or failed timers. */
@@ -41,14 +36,10 @@ final class HandlerMonitor implements HandlerLimits {
   /** Takes the place of a handler's name during the upkeep of indexes. */
   private static final String UPKEEP = "the upkeep of the indexes";
 
+  private final MachineHost host;
   private final NodeContext context;
-  private final RaftCore core;
   private final SortedMap<String, TransactionalMachine> machines;
-  private final HealthConditions conditions;
-  private final Instrumentation instrumentation;
-  private final StateQuota quota;
   private final BacklogLimit backlog;
-  private final LongSupplier clusterTime;
   private final long slowMillis;
   private final long heap;
   private final HeapUsage heapUsage;
@@ -75,18 +66,14 @@ final class HandlerMonitor implements HandlerLimits {
    */
   private long allReadMarksIn;
 
-  HandlerMonitor(NodeParts node, SortedMap<String, TransactionalMachine> machines, BacklogLimit backlog) {
-    this.context = node.context();
-    this.core = node.core();
+  HandlerMonitor(MachineHost host, SortedMap<String, TransactionalMachine> machines, BacklogLimit backlog) {
+    this.host = host;
+    this.context = host.context();
     this.machines = machines;
-    this.conditions = node.conditions();
-    this.instrumentation = node.instrumentation();
-    this.quota = node.quota();
     this.backlog = backlog;
-    this.clusterTime = node.commands()::timeForQueries;
     this.slowMillis = Math.max(MIN_SLOW_MILLIS, context.options().getHeartbeatInterval());
     this.heap = context.env().heap();
-    this.heapUsage = node.heap();
+    this.heapUsage = host.heap();
     this.watch = context.env().watch(this::reportIfStuck);
     machines.values().forEach(machine -> machine.useLimits(this));
   }
@@ -98,12 +85,12 @@ final class HandlerMonitor implements HandlerLimits {
 
   @Override
   public long term() {
-    return core.term();
+    return host.term();
   }
 
   @Override
   public boolean allReadMarks() {
-    return allReadMarksIn == core.term();
+    return allReadMarksIn == host.term();
   }
 
   /** True if this leader must ask the members whether they read marks. */
@@ -112,7 +99,7 @@ final class HandlerMonitor implements HandlerLimits {
   }
 
   void surveyed(UpgradeSurvey survey) {
-    allReadMarksIn = hasUnmarkedTimers && survey.allRead(MemberReport.Versions.FAILED_TIMERS) ? core.term() : 0;
+    allReadMarksIn = hasUnmarkedTimers && survey.allRead(MemberReport.Versions.FAILED_TIMERS) ? host.term() : 0;
   }
 
   @Override
@@ -147,12 +134,12 @@ final class HandlerMonitor implements HandlerLimits {
 
   @Override
   public long quotaHeadroom(WorkKind kind) {
-    return quota.headroom(kind.usesQuotaReserve());
+    return host.quota().headroom(kind.usesQuotaReserve());
   }
 
   @Override
   public String whyFull() {
-    return quota.whyFull();
+    return host.quota().whyFull();
   }
 
   @Override
@@ -232,26 +219,27 @@ final class HandlerMonitor implements HandlerLimits {
   void tick(long now) {
     hasUnmarkedTimers = false;
     machines.forEach((name, machine) -> report(now, name,
-      core.isLeader() && core.appliedState().failedAt() == 0 && context.machine().commandCheck().hasOpened(core.term())
-        ? machine.timerStatus(clusterTime.getAsLong()) : TimerStatus.NONE));
+      host.isServingLeader() ? machine.timerStatus(host.clusterMillis()) : TimerStatus.NONE));
     allReadMarksIn = hasUnmarkedTimers ? allReadMarksIn : 0;
   }
 
   private void report(long now, String machine, TimerStatus timers) {
-    instrumentation.tell(to -> to.timersWaiting(machine, timers.postponed(), timers.lateMillis()));
+    host.measure(to -> to.timersWaiting(machine, timers.postponed(), timers.lateMillis()));
     long maxLateMillis = context.options().getRequestTimeout() / 2;
     if (timers.lateMillis() <= maxLateMillis) {
       lateSince.remove(machine);
     } else {
       lateSince.putIfAbsent(machine, now);
     }
-    set(HealthConditionKind.TIMERS_LATE, machine, now - lateSince.getOrDefault(machine, now) < CONFIRM_LATE_MILLIS ? ""
+    boolean isLate = now - lateSince.getOrDefault(machine, now) >= CONFIRM_LATE_MILLIS;
+    host.conditions().set(HealthConditionKind.TIMERS_LATE, machine, !isLate ? ""
       : "timers are more than " + maxLateMillis + " ms late, so commands that wait for them are rejected: schedule"
         + " fewer timers for the same time, or make their handlers faster. If no command gets through, restart the"
         + " servers one at a time with a larger requestTimeout");
-    set(HealthConditionKind.TIMERS_POSTPONED, machine, timers.postponed() == 0 ? ""
+    host.conditions().set(HealthConditionKind.TIMERS_POSTPONED, machine, timers.postponed() == 0 ? ""
       : "timers are postponed, and will be tried again: " + timers.why());
-    set(HealthConditionKind.TIMER_FAILED, machine, timers.failed().map(HandlerMonitor::describe).orElse(""));
+    host.conditions().set(HealthConditionKind.TIMER_FAILED, machine,
+      timers.failed().map(HandlerMonitor::describe).orElse(""));
     hasUnmarkedTimers |= timers.failed().filter(TimerStatus.Failed::hasUnmarked).isPresent();
   }
 
@@ -260,12 +248,6 @@ final class HandlerMonitor implements HandlerLimits {
       + " exception in the leader's log output, and deploy a fix or cancel them. Each new leader tries them once"
       + (timers.timedOut() == 0 ? "" : ", but those that took too long (" + timers.timedOut() + ") only if it has"
         + " restarted since");
-  }
-
-  private void set(HealthConditionKind kind, String machine, String detail) {
-    if (!conditions.detail(kind, machine).equals(detail)) {
-      conditions.set(kind, machine, detail);
-    }
   }
 
   void close() {

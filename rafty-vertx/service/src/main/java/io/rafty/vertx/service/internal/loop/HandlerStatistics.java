@@ -1,8 +1,7 @@
 package io.rafty.vertx.service.internal.loop;
 
 import io.rafty.vertx.internal.node.Env;
-import io.rafty.vertx.internal.node.events.Instrumentation;
-import io.rafty.vertx.internal.node.machine.NodeParts;
+import io.rafty.vertx.internal.node.machine.MachineHost;
 import io.rafty.vertx.spi.RaftMeasurements.HandlerKind;
 import io.rafty.vertx.spi.RaftMeasurements.HandlerOutcome;
 import io.vertx.core.json.JsonArray;
@@ -28,19 +27,18 @@ final class HandlerStatistics {
   /** Members also exchange their reports for other purposes, so a report must stay small. */
   private static final int MAX_REPORTED = 10;
 
+  private final MachineHost host;
   private final Env env;
-  private final Instrumentation instrumentation;
   private final List<Handler> handlers = new ArrayList<>();
   private final long began;
   private long periodBegan;
 
-  HandlerStatistics(NodeParts node) {
-    this.env = node.context().env();
-    this.instrumentation = node.instrumentation();
+  HandlerStatistics(MachineHost host, Map<String, TransactionalMachine> machines) {
+    this.host = host;
+    this.env = host.context().env();
     this.began = env.nanos();
     this.periodBegan = began;
-    TransactionalMachine.among(node.context().machines())
-      .forEach((name, service) -> service.useTimer(new ServiceTimer(name)));
+    machines.forEach((name, service) -> service.useTimer(new ServiceTimer(name)));
   }
 
   /** The handlers that have recently taken the most time, the busiest first; empty if no handler has run. */
@@ -88,8 +86,8 @@ final class HandlerStatistics {
       long nanos = now - started + handler.suspendedNanos;
       handler.suspendedNanos = 0;
       handler.current.add(outcome, nanos);
-      if (instrumentation.on()) {
-        instrumentation.tell(to -> to.handlerEnded(machine, kind, handler.name, outcome, nanos));
+      if (host.isMeasuring()) {
+        host.measure(to -> to.handlerEnded(machine, kind, handler.name, outcome, nanos));
       }
     }
 

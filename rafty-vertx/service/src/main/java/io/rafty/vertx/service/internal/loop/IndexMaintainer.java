@@ -1,12 +1,9 @@
 package io.rafty.vertx.service.internal.loop;
 
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
-import io.rafty.vertx.internal.health.conditions.HealthConditions;
 import io.rafty.vertx.internal.node.BulkWork;
 import io.rafty.vertx.internal.node.NodeContext;
-import io.rafty.vertx.internal.node.limits.StateQuota;
-import io.rafty.vertx.internal.node.machine.NodeParts;
-import io.rafty.vertx.internal.protocol.RaftCore;
+import io.rafty.vertx.internal.node.machine.MachineHost;
 import java.util.function.BooleanSupplier;
 
 /** Builds the indexes of a service in slices, keeps them up to date, and reports on them. */
@@ -22,10 +19,8 @@ final class IndexMaintainer {
   /** A build no longer waits if no entry was applied for this long, for example because there is no leader. */
   private static final long STALLED_REPLAY_MILLIS = 5000;
 
+  private final MachineHost host;
   private final NodeContext context;
-  private final RaftCore core;
-  private final HealthConditions conditions;
-  private final StateQuota quota;
   private final String name;
   private final TransactionalMachine machine;
   private final BulkWork work;
@@ -41,11 +36,9 @@ final class IndexMaintainer {
   private long lastApplied;
   private long lastAppliedAt;
 
-  IndexMaintainer(NodeParts node, String name, TransactionalMachine machine) {
-    this.context = node.context();
-    this.core = node.core();
-    this.conditions = node.conditions();
-    this.quota = node.quota();
+  IndexMaintainer(MachineHost host, String name, TransactionalMachine machine) {
+    this.host = host;
+    this.context = host.context();
     this.name = name;
     this.work = new BulkWork(context.env());
     this.machine = machine;
@@ -53,11 +46,11 @@ final class IndexMaintainer {
 
   /** Continues the build and the upkeep of the indexes. Called after entries were applied, and at each tick. */
   void look() {
-    if (core.appliedState().failedAt() > 0) {
+    if (host.failedAt() > 0) {
       return;
     }
     // the quota asks the state machine for its size, which must not happen within a call of that machine
-    boolean isFull = !reported.building().isEmpty() && !quota.hasRoomInReserve();
+    boolean isFull = !reported.building().isEmpty() && !host.quota().hasRoomInReserve();
     boolean waits = waitsForReplay();
     mayBegin = !work.isWaiting() && !isFull && !waits;
     inSlice = false;
@@ -66,20 +59,18 @@ final class IndexMaintainer {
       return;
     }
     reported = status;
-    boolean stuck = !status.building().isEmpty() && !quota.hasRoomInReserve();
+    boolean stuck = !status.building().isEmpty() && !host.quota().hasRoomInReserve();
     String building = status.building().isEmpty() ? "" : "building the indexes " + status.building()
       + (stuck ? " has stopped, because the state has used up its quota and the reserve: restart this server with "
-        + quota.howToEnlarge() : (waits ? " once the log is replayed" : ": " + status.percent() + " % done")
+        + host.quota().howToEnlarge() : (waits ? " once the log is replayed" : ": " + status.percent() + " % done")
         + ". Requests that need them are rejected until then");
-    if (conditions.setProgress(HealthConditionKind.INDEX_BUILDING, name, building, context.now())) {
+    if (host.conditions().setProgress(HealthConditionKind.INDEX_BUILDING, name, building, context.now())) {
       context.wake();
     }
     String failure = status.problem().map(Throwable::getMessage).orElse("");
     // an index that is behind cannot tell whether a problem has ended
     boolean isKnown = status.problem().isPresent() || !status.behind();
-    if (isKnown && !conditions.detail(HealthConditionKind.INDEX_FAILED, name).equals(failure)) {
-      conditions.set(HealthConditionKind.INDEX_FAILED, name, failure);
-      context.wake();
+    if (isKnown && host.report(HealthConditionKind.INDEX_FAILED, name, failure)) {
       status.problem().filter(problem -> problem.getCause() != null)
         .ifPresent(problem -> context.lines().trouble(String.valueOf(problem.getMessage()), problem));
     }
@@ -96,11 +87,11 @@ final class IndexMaintainer {
   /** True while a build should wait, because many entries of the log will change the maps first. */
   private boolean waitsForReplay() {
     boolean isNewBuild = reported.building().isEmpty();
-    replayEnd = isNewBuild ? core.lastIndex() : Math.min(replayEnd, core.lastIndex());
-    if (replayEnd - core.lastApplied() <= MAX_ENTRIES_BEFORE_BUILD) {
+    replayEnd = isNewBuild ? host.lastIndex() : Math.min(replayEnd, host.lastIndex());
+    if (replayEnd - host.lastApplied() <= MAX_ENTRIES_BEFORE_BUILD) {
       replayEnd = 0;
-    } else if (isNewBuild || core.lastApplied() != lastApplied) {
-      lastApplied = core.lastApplied();
+    } else if (isNewBuild || host.lastApplied() != lastApplied) {
+      lastApplied = host.lastApplied();
       lastAppliedAt = context.now();
     } else if (context.now() - lastAppliedAt >= STALLED_REPLAY_MILLIS) {
       replayEnd = 0;

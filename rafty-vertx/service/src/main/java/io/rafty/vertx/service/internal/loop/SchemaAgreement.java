@@ -2,14 +2,9 @@ package io.rafty.vertx.service.internal.loop;
 
 import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.health.MemberReport.Schema;
-import io.rafty.vertx.internal.node.NodeContext;
-import io.rafty.vertx.internal.node.commands.CommandRouter;
-import io.rafty.vertx.internal.node.machine.NodeParts;
+import io.rafty.vertx.internal.node.machine.MachineHost;
 import io.rafty.vertx.internal.node.machine.UpgradeSurvey;
 import io.rafty.vertx.internal.node.machine.UpgradeSurvey.Response;
-import io.rafty.vertx.internal.protocol.RaftCore;
-import io.rafty.vertx.message.CommandRequest;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.HashSet;
 import java.util.List;
@@ -25,18 +20,16 @@ import java.util.stream.Stream;
 /**
  * Decides from the reports of the members whether a leader records the schemas of its code. The leader records them
  * when all members have the same schema. If the leader's code can write data that the recorded code cannot read, the
- * leader must not serve until its schema is recorded. In that case, it hands leadership to a healthy voter that has the
- * recorded code. If there is no such voter, it records its schema anyway.
+ * leader must not serve until its schema is recorded. In that case, it hands leadership to a voter that has the
+ * recorded code, and waits a little if no such voter is fit to lead. Otherwise it records its schema anyway.
  */
 final class SchemaAgreement {
 
   /** After this many surveys in one term without a handover, the leader assumes that no other voter can take over. */
   private static final int MAX_POSTPONEMENTS = 20;
 
-  private final NodeContext context;
-  private final RaftCore core;
+  private final MachineHost host;
   private final SortedMap<String, TransactionalMachine> machines;
-  private final CommandRouter commands;
   private final List<String> names;
   /** The voters that this leader has asked to take over. */
   private final Set<String> asked = new HashSet<>();
@@ -44,11 +37,9 @@ final class SchemaAgreement {
   private int postponements;
   private long advisedTerm;
 
-  SchemaAgreement(NodeParts node, SortedMap<String, TransactionalMachine> machines) {
-    this.context = node.context();
-    this.core = node.core();
+  SchemaAgreement(MachineHost host, SortedMap<String, TransactionalMachine> machines) {
+    this.host = host;
     this.machines = machines;
-    this.commands = node.commands();
     this.names = List.copyOf(machines.keySet());
   }
 
@@ -91,7 +82,7 @@ final class SchemaAgreement {
 
   /** Decides which versions count as reached, and which schemas are recorded with them. */
   Optional<UpgradeSurvey.Decision> review(UpgradeSurvey survey) {
-    if (!names.stream().allMatch(name -> own(name).isAccepted()) || postpones(survey.responses())) {
+    if (!names.stream().allMatch(name -> own(name).isAccepted()) || postpones(survey.successors())) {
       return Optional.empty();
     }
     SortedMap<String, Integer> versions = new TreeMap<>(survey.versions());
@@ -101,24 +92,25 @@ final class SchemaAgreement {
   }
 
   /** Returns true if this leader must not record anything now. It may then have begun a handover. */
-  private boolean postpones(List<Response> responses) {
-    if (term != core.term()) {
-      term = core.term();
+  private boolean postpones(List<Response> successors) {
+    if (term != host.term()) {
+      term = host.term();
       postponements = 0;
       asked.clear();
     }
     if (!isUnversioned() || postponements == MAX_POSTPONEMENTS) {
       return false;
     }
-    List<Response> voters = core.successors().stream()
-      .flatMap(id -> responses.stream().filter(each -> each.member().id().equals(id))).toList();
-    List<String> candidates = voters.stream().filter(each -> each.report().filter(this::canTakeOver).isPresent())
+    List<Response> voters = successors.stream().filter(each -> each.report().map(this::hasRecordedCode).orElse(true))
+      .toList();
+    if (voters.isEmpty()) {
+      return false;
+    }
+    List<String> candidates = voters.stream()
+      .filter(each -> each.report().filter(report -> report.fitness().keepsLeadership()).isPresent())
       .map(each -> each.member().id()).toList();
     if (!candidates.isEmpty()) {
       handOverToNext(candidates);
-    } else if (voters.stream().noneMatch(each -> each.report().isEmpty()
-      && core.liveFollowers().contains(each.member().id()))) {
-      return false;
     }
     postponements++;
     return true;
@@ -131,15 +123,13 @@ final class SchemaAgreement {
     }
     String next = candidates.stream().filter(id -> !asked.contains(id)).findFirst().orElseThrow();
     asked.add(next);
-    commands.perform(context.now(), CommandRequest.Kind.TRANSFER, Buffer.buffer(next), (leader, failure) -> { });
+    host.transferLeadership(next);
   }
 
-  private boolean canTakeOver(MemberReport report) {
-    boolean healthy = !report.witness() && report.state().running().orElse(false)
-      && !report.vitals().diskStalled().orElse(false) && report.vitals().failedAt().equals(Optional.of(0L));
+  private boolean hasRecordedCode(MemberReport report) {
     // Also compare with this leader's schema, because a member that is still replaying its log does not know yet that
     // its code differs from the recorded code.
-    return healthy && names.stream().noneMatch(name -> schemaIn(report, name).unversioned()
+    return !report.witness() && names.stream().noneMatch(name -> schemaIn(report, name).unversioned()
       || (own(name).unversioned().isPresent() && hasOwnSchema(report, name)));
   }
 
@@ -177,11 +167,11 @@ final class SchemaAgreement {
     }
     Stream<String> ofVersion = Stream.concat(
       ids(name, responses.stream().filter(each -> each.version(name) == version)),
-      Stream.of(own(name).id()).filter(any -> context.machines().version(name) == version));
-    if (ofVersion.distinct().count() > 1 && advisedTerm != core.term()) {
-      advisedTerm = core.term();
-      context.lines().advise("version " + version + " is not reached, because its servers declare different stored"
-        + " types or migrations, or run different releases of rafty-vertx: deploy the same code to all of them");
+      Stream.of(own(name).id()).filter(any -> host.version(name) == version));
+    if (ofVersion.distinct().count() > 1 && advisedTerm != host.term()) {
+      advisedTerm = host.term();
+      host.context().lines().advise("version " + version + " is not reached, because its servers declare different"
+        + " stored types or migrations, or run different releases of rafty-vertx: deploy the same code to all of them");
     }
     return !ids(name, responses.stream()).allMatch(own(name).id()::equals);
   }

@@ -1,15 +1,10 @@
 package io.rafty.vertx.service.internal.loop;
 
 import io.rafty.vertx.internal.health.MemberReport;
-import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
-import io.rafty.vertx.internal.health.conditions.HealthConditions;
-import io.rafty.vertx.internal.node.NodeContext;
-import io.rafty.vertx.internal.node.machine.NodeParts;
+import io.rafty.vertx.internal.health.conditions.LeaderFitness;
+import io.rafty.vertx.internal.node.machine.MachineHost;
 import io.rafty.vertx.internal.node.machine.StateMachineParticipant;
 import io.rafty.vertx.internal.node.machine.UpgradeSurvey;
-import io.rafty.vertx.internal.protocol.RaftCore;
-import io.rafty.vertx.internal.protocol.raft.LeaderFitness;
-import io.rafty.vertx.internal.protocol.raft.Ready;
 import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import java.util.List;
 import java.util.Optional;
@@ -27,32 +22,28 @@ final class ServiceParticipant implements StateMachineParticipant {
   private final List<DeletedMigrationAdvisor> advisors;
   private final StoredDataMonitor storedData;
   private final SchemaAgreement schemas;
-  private final RaftCore core;
-  private final HealthConditions conditions;
-  private final NodeContext context;
+  private final MachineHost host;
   private final SortedMap<String, TransactionalMachine> machines;
   private final List<String> names;
   /** True if this server has rejected a command because a version is not reached, and still waits for that version. */
   private boolean lacksGuard;
 
-  ServiceParticipant(NodeParts node) {
-    this.context = node.context();
-    this.machines = TransactionalMachine.among(context.machines());
+  ServiceParticipant(MachineHost host, SortedMap<String, TransactionalMachine> machines) {
+    this.host = host;
+    this.machines = machines;
     this.names = List.copyOf(machines.keySet());
-    this.events = new EventQuota(node, machines.values());
-    this.failures = new HandlerFailureReporter(node);
-    this.handlers = new HandlerMonitor(node, machines, events);
-    this.statistics = new HandlerStatistics(node);
+    this.events = new EventQuota(host, machines.values());
+    this.failures = new HandlerFailureReporter(host);
+    this.handlers = new HandlerMonitor(host, machines, events);
+    this.statistics = new HandlerStatistics(host, machines);
     this.tasks = machines.entrySet().stream()
-      .map(each -> new BackgroundWorkDriver(node, each.getKey(), each.getValue())).toList();
+      .map(each -> new BackgroundWorkDriver(host, each.getKey(), each.getValue())).toList();
     this.indexes = machines.entrySet().stream()
-      .map(each -> new IndexMaintainer(node, each.getKey(), each.getValue())).toList();
+      .map(each -> new IndexMaintainer(host, each.getKey(), each.getValue())).toList();
     this.advisors = machines.entrySet().stream()
-      .map(each -> new DeletedMigrationAdvisor(node, each.getKey(), each.getValue())).toList();
-    this.storedData = new StoredDataMonitor(node, machines);
-    this.schemas = new SchemaAgreement(node, machines);
-    this.core = node.core();
-    this.conditions = node.conditions();
+      .map(each -> new DeletedMigrationAdvisor(host, each.getKey(), each.getValue())).toList();
+    this.storedData = new StoredDataMonitor(host, machines);
+    this.schemas = new SchemaAgreement(host, machines);
   }
 
   @Override
@@ -60,17 +51,12 @@ final class ServiceParticipant implements StateMachineParticipant {
     events.update(now);
     if (!lacksGuard && isAhead()) {
       // a rejected command has no entry that would wake an idle leader, which could then hand over only much later
-      core.suspect(now);
+      host.endIdleness(now);
     }
   }
 
   @Override
-  public void committedWithProblem(String machine, CommandHandlerOutcome outcome) {
-    failures.report(outcome);
-  }
-
-  @Override
-  public void timerFailed(CommandHandlerOutcome.Bug bug) {
+  public void handlerFailed(CommandHandlerOutcome.Bug bug) {
     failures.failed(bug);
   }
 
@@ -139,21 +125,15 @@ final class ServiceParticipant implements StateMachineParticipant {
     return schemas.review(survey);
   }
 
-  /**
-   * Tells the protocol how well the services could serve if this server led. This stays up to date, because each change
-   * of a condition causes a turn.
-   */
   @Override
-  public void turn(Ready ready) {
-    core.appliedState().machineFitness(conditions.has(HealthConditionKind.SCHEMA_CHANGED) ? LeaderFitness.HANDS_OVER
-      : conditions.has(HealthConditionKind.INDEX_BUILDING) ? LeaderFitness.PREPARING
-      : !isAhead() ? LeaderFitness.FIT : lacksGuard ? LeaderFitness.AWAITS_VERSION : LeaderFitness.AHEAD);
+  public LeaderFitness versionFitness() {
+    return !isAhead() ? LeaderFitness.FIT : lacksGuard ? LeaderFitness.AWAITS_VERSION : LeaderFitness.AHEAD;
   }
 
   /** True if the code of a service has a version that is not reached. Called in each turn, so it allocates nothing. */
   private boolean isAhead() {
     for (int i = 0; i < names.size(); i++) {
-      if (context.machines().version(names.get(i)) > context.machines().reached(names.get(i))) {
+      if (host.version(names.get(i)) > host.reachedVersion(names.get(i))) {
         return true;
       }
     }
@@ -164,8 +144,8 @@ final class ServiceParticipant implements StateMachineParticipant {
     Optional<String> missing = !isAhead() ? Optional.empty()
       : machines.values().stream().flatMap(machine -> machine.missingGuards().stream()).findFirst();
     if (missing.isPresent() && !lacksGuard) {
-      context.lines().advise(missing.get() + ". Until then, such commands are rejected unless a voter with the old code"
-        + " can lead. To avoid that, check step.version() first");
+      host.context().lines().advise(missing.get() + ". Until then, such commands are rejected unless a voter with the"
+        + " old code can lead. To avoid that, check step.version() first");
     }
     lacksGuard = missing.isPresent();
   }

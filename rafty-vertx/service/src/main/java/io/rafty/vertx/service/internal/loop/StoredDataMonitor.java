@@ -1,11 +1,9 @@
 package io.rafty.vertx.service.internal.loop;
 
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
-import io.rafty.vertx.internal.health.conditions.HealthConditions;
 import io.rafty.vertx.internal.node.BulkWork;
 import io.rafty.vertx.internal.node.NodeContext;
-import io.rafty.vertx.internal.node.machine.NodeParts;
-import io.rafty.vertx.internal.protocol.RaftCore;
+import io.rafty.vertx.internal.node.machine.MachineHost;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,10 +20,9 @@ import java.util.function.Predicate;
  */
 final class StoredDataMonitor {
 
+  private final MachineHost host;
   private final NodeContext context;
-  private final RaftCore core;
   private final SortedMap<String, TransactionalMachine> machines;
-  private final HealthConditions conditions;
   private final List<String> names;
   private final long recoveredIndex;
   private final BulkWork searching;
@@ -35,13 +32,12 @@ final class StoredDataMonitor {
   private final Set<String> warned = new HashSet<>();
   private boolean replayed;
 
-  StoredDataMonitor(NodeParts node, SortedMap<String, TransactionalMachine> machines) {
-    this.context = node.context();
-    this.core = node.core();
+  StoredDataMonitor(MachineHost host, SortedMap<String, TransactionalMachine> machines) {
+    this.host = host;
+    this.context = host.context();
     this.machines = machines;
-    this.conditions = node.conditions();
     this.names = List.copyOf(machines.keySet());
-    this.recoveredIndex = core.lastIndex();
+    this.recoveredIndex = host.lastIndex();
     this.searching = new BulkWork(context.env());
     machines.values().forEach(each -> each.warnings().forEach(context.lines()::adviseOnce));
   }
@@ -52,7 +48,7 @@ final class StoredDataMonitor {
 
   /** True once this server has applied the log that it found when it started. Until then, its data is outdated. */
   private boolean hasReplayed() {
-    replayed |= core.lastApplied() >= Math.min(recoveredIndex, core.lastIndex());
+    replayed |= host.lastApplied() >= Math.min(recoveredIndex, host.lastIndex());
     return replayed;
   }
 
@@ -99,7 +95,7 @@ final class StoredDataMonitor {
    * record its schema or hand over.
    */
   boolean isSettled() {
-    return hasReplayed() && (!core.isLeader() || names.stream().allMatch(name -> own(name).unversioned().isEmpty()));
+    return hasReplayed() && (!host.isLeader() || names.stream().allMatch(name -> own(name).unversioned().isEmpty()));
   }
 
   /**
@@ -111,7 +107,7 @@ final class StoredDataMonitor {
     for (int i = 0; i < names.size() && hasReplayed(); i++) {
       SchemaStatus status = own(names.get(i));
       if (reported.put(names.get(i), status) != status) {
-        report(HealthConditionKind.SCHEMA_CHANGED, names.get(i), describe(status));
+        host.report(HealthConditionKind.SCHEMA_CHANGED, names.get(i), describe(status));
         status.facts().warnings().stream().filter(warned::add).forEach(context.lines()::advise);
         search();
       }
@@ -140,7 +136,7 @@ final class StoredDataMonitor {
   }
 
   private void search() {
-    if (names.isEmpty() || !hasReplayed() || core.appliedState().failedAt() > 0) {
+    if (names.isEmpty() || !hasReplayed() || host.failedAt() > 0) {
       return;
     }
     searching.begin(context.now());
@@ -149,7 +145,8 @@ final class StoredDataMonitor {
       UnreadableData data = Objects.requireNonNull(machines.get(name))
         .findUnreadable(this::maySearch);
       String detail = data.found().map(Throwable::getMessage).orElse("");
-      if ((data.complete() || data.found().isPresent()) && report(HealthConditionKind.DATA_UNREADABLE, name, detail)) {
+      if ((data.complete() || data.found().isPresent())
+        && host.report(HealthConditionKind.DATA_UNREADABLE, name, detail)) {
         data.found().map(Throwable::getCause).ifPresent(cause -> context.lines().trouble(detail, cause));
       }
       complete &= data.complete();
@@ -166,15 +163,5 @@ final class StoredDataMonitor {
       searching.spend(1, 0);
     }
     return hasTime;
-  }
-
-  /** Sets a condition, and returns true if it has changed. */
-  private boolean report(HealthConditionKind kind, String name, String detail) {
-    boolean changed = !conditions.detail(kind, name).equals(detail);
-    if (changed) {
-      conditions.set(kind, name, detail);
-      context.wake();
-    }
-    return changed;
   }
 }

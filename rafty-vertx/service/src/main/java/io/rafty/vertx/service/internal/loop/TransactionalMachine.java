@@ -1,13 +1,8 @@
 package io.rafty.vertx.service.internal.loop;
 
-import io.rafty.vertx.internal.node.NodeContext;
-import io.rafty.vertx.internal.node.machine.NodeParts;
+import io.rafty.vertx.internal.node.machine.MachineHost;
 import io.rafty.vertx.internal.node.machine.ParticipatingStateMachine;
 import io.rafty.vertx.internal.node.machine.StateMachineParticipant;
-import io.rafty.vertx.internal.session.Machines;
-import io.rafty.vertx.internal.spi.LeaderExecutedStateMachine;
-import io.rafty.vertx.spi.RecoveredLog;
-import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -20,33 +15,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The state machine of {@code Service.create}, as the {@link ServiceParticipant} uses it. It adds the startup steps for
- * services to its node, and the participant that all services of the node share. It is an interface because the test
- * kit puts a proxy between the participant and the state machine. All methods are called on the node's thread, and not
- * during a batch.
+ * The state machine of {@code Service.create}, as the {@link ServiceParticipant} uses it. It is an interface because
+ * the test kit puts a proxy between the participant and the state machine. All methods are called on the node's thread,
+ * and not during a batch.
  */
-public interface TransactionalMachine extends LeaderExecutedStateMachine, ParticipatingStateMachine {
-
-  /** Returns those state machines of a node that implement this interface, by name. */
-  static SortedMap<String, TransactionalMachine> among(Machines machines) {
-    SortedMap<String, TransactionalMachine> all = new TreeMap<>();
-    machines.transactional().forEach((name, machine) -> {
-      if (machine instanceof TransactionalMachine service) {
-        all.put(name, service);
-      }
-    });
-    return all;
-  }
+public interface TransactionalMachine extends ParticipatingStateMachine {
 
   @Override
-  default <T> Future<T> aroundRestore(NodeContext context, RecoveredLog log, Optional<SnapshotMeta> snapshot,
-                                      Supplier<Future<T>> restore) {
-    return new ServiceStartupSteps(context).around(log, snapshot, restore);
-  }
-
-  @Override
-  default StateMachineParticipant join(NodeParts node) {
-    return new ServiceParticipant(node);
+  default StateMachineParticipant join(MachineHost host, SortedMap<String, ParticipatingStateMachine> all) {
+    SortedMap<String, TransactionalMachine> services = new TreeMap<>();
+    all.forEach((name, service) -> services.put(name, (TransactionalMachine) service));
+    return new ServiceParticipant(host, services);
   }
 
   @Override
@@ -155,10 +134,4 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Partic
 
   /** Records that the consumer has handled that event. A later entry replicates its position. */
   void consumed(String consumer, long number);
-
-  /** Sets whether {@link #restore} converts a snapshot of {@code Service.of}, instead of rejecting it. */
-  void allowConversion(boolean allowed);
-
-  /** Whether the last {@link #restore} has converted a snapshot. */
-  boolean hasConverted();
 }

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service.internal.state;
 
-import io.rafty.vertx.internal.protocol.raft.Invariant;
+import io.rafty.vertx.internal.util.Invariant;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.rafty.vertx.service.internal.loop;
+package io.rafty.vertx.internal.node.machine;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.internal.node.NodeContext;
@@ -18,20 +18,21 @@ import java.util.function.Supplier;
  * The startup steps for data that {@code Service.create} has not written. A backup of {@code Service.of}, which existed
  * up to release f0f00534, is converted. Any other such data is refused before an entry or a snapshot changes.
  */
-final class ServiceStartupSteps {
+public final class ServiceStartupSteps {
 
   /** How many recent terms are searched. A service that occurs in none of them is checked at its first entry. */
   private static final int MAX_TERMS = 100;
 
   private final NodeContext context;
-  private final Collection<TransactionalMachine> machines;
+  private final Collection<ParticipatingStateMachine> machines;
 
-  ServiceStartupSteps(NodeContext context) {
+  public ServiceStartupSteps(NodeContext context) {
     this.context = context;
-    this.machines = TransactionalMachine.among(context.machines()).values();
+    this.machines = ParticipatingStateMachine.among(context.machines()).values();
   }
 
-  <T> Future<T> around(RecoveredLog log, Optional<SnapshotMeta> snapshot, Supplier<Future<T>> restore) {
+  /** Wraps the step in which a starting node restores its state from the snapshot. */
+  public <T> Future<T> around(RecoveredLog log, Optional<SnapshotMeta> snapshot, Supplier<Future<T>> restore) {
     allowConversion(log, snapshot);
     return checkKinds(log).compose(sameKinds -> restore.get())
       .compose(restored -> storeConverted(snapshot).map(restored));
@@ -73,7 +74,7 @@ final class ServiceStartupSteps {
    */
   private Future<Void> storeConverted(Optional<SnapshotMeta> snapshot) {
     machines.forEach(machine -> machine.allowConversion(false));
-    if (snapshot.isEmpty() || machines.stream().noneMatch(TransactionalMachine::hasConverted)) {
+    if (snapshot.isEmpty() || machines.stream().noneMatch(ParticipatingStateMachine::hasConverted)) {
       return Future.succeededFuture();
     }
     SnapshotMeta meta = snapshot.get();

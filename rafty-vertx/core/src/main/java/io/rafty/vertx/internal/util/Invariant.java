@@ -1,4 +1,4 @@
-package io.rafty.vertx.internal.protocol.raft;
+package io.rafty.vertx.internal.util;
 
 /** Assertions that stay on in production: a node that finds a broken invariant stops before it can do harm. */
 public final class Invariant {
