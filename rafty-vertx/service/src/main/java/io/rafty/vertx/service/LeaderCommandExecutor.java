@@ -3,7 +3,6 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
-import io.rafty.vertx.internal.spi.EarlyRefusal;
 import io.rafty.vertx.service.HandlerRunner.Trigger;
 import io.rafty.vertx.service.TimerQueue.Due;
 import io.rafty.vertx.service.TransactionAdmission.Transaction;
@@ -239,7 +238,7 @@ final class LeaderCommandExecutor<S, E> {
    * Keeps a refusal out of the log. The command may succeed after the upgrade, so its idempotency key must stay unused.
    */
   private static CommandHandlerOutcome refuseEarly(CommandFailedException refusal) {
-    return CommandHandlerOutcome.rejected(EarlyRefusal.wrap(refusal));
+    return CommandHandlerOutcome.refusedEarly(refusal);
   }
 
   /**

@@ -2,7 +2,6 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
-import io.rafty.vertx.internal.spi.EarlyRefusal;
 import io.rafty.vertx.service.internal.loop.ConsumerRun;
 import io.rafty.vertx.service.internal.loop.PendingBackgroundWork;
 import io.vertx.core.Future;
@@ -66,7 +65,8 @@ final class Replica<S> {
     outcome.bug().ifPresent(bug -> {
       throw new AssertionError(bug.command(), bug.cause());
     });
-    outcome.refusal().or(() -> outcome.rejection().flatMap(EarlyRefusal::in)).<RuntimeException>map(refusal -> refusal)
+    outcome.refusal().or(() -> outcome.rejection().flatMap(CommandHandlerOutcome::earlyRefusal))
+      .<RuntimeException>map(refusal -> refusal)
       .or(outcome::rejection).ifPresent(failure -> {
         throw failure;
       });

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
-import io.rafty.vertx.internal.spi.EarlyRefusal;
 import io.rafty.vertx.internal.util.ExceptionSafeCalls;
 import io.rafty.vertx.service.internal.loop.PendingBackgroundWork.MigrationState;
 import io.vertx.core.json.JsonObject;
@@ -295,7 +294,7 @@ class UpgradeWindowTest {
   void aNewConstantInTheStateKeepsItsCodeAndCountsAsAMissingGuard() {
     RejectedException rejection =
       shop.attempt((state, step) -> state.status.set(Optional.of(Status.EXPIRED))).rejection().orElseThrow();
-    assertEquals(Service.UNKNOWN_COMMAND, EarlyRefusal.in(rejection).orElseThrow().code());
+    assertEquals(Service.UNKNOWN_COMMAND, CommandHandlerOutcome.earlyRefusal(rejection).orElseThrow().code());
     assertEquals(List.of("the handler of Run stores EXPIRED, which needs version 1 on all members"),
       shop.leader.machine.missingGuards());
   }

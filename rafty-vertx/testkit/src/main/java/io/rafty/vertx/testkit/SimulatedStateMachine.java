@@ -5,6 +5,7 @@ import io.rafty.vertx.ChangePage;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.internal.spi.BuiltInStateMachine;
 import io.rafty.vertx.service.internal.loop.ConsumerRun;
 import io.rafty.vertx.testkit.internal.SimEnv;
 import io.vertx.core.AsyncResult;
@@ -23,8 +24,8 @@ import java.util.random.RandomGenerator;
  * The proxy that a simulated node uses in place of the application's state machine. It forwards every call, records the
  * result, and returns it to the node after a delay that depends only on the seed.
  */
-sealed class SimulatedStateMachine implements StateMachine
-    permits RehearsedStore, SimulatedBatchStateMachine, SimulatedService {
+sealed class SimulatedStateMachine implements StateMachine, BuiltInStateMachine
+    permits SimulatedBatchStateMachine, SimulatedService {
 
   static final int CALL_MICROS = 300;
   /** The maximum delay of a snapshot chunk. It is long enough for commands to be applied between two chunks. */
@@ -58,14 +59,22 @@ sealed class SimulatedStateMachine implements StateMachine
         ? new RehearsedService(simulation, simulation.rehearsal().get(), env, machine, random)
         : new SimulatedService(simulation, env, machine, random);
     }
-    if (simulation.rehearsal().isPresent() && machine.isMeasured()) {
-      return new RehearsedStore(simulation, env, machine, random);
-    }
     if (machine.isOnDisk()) {
       return new SimulatedDiskStateMachine(simulation, env, machine, random);
     }
     return machine.takesBatches() ? new SimulatedBatchStateMachine(simulation, env, machine, random)
       : new SimulatedStateMachine(simulation, env, machine, random);
+  }
+
+  /** A key-value store counts toward the quota only in a rehearsal. */
+  @Override
+  public boolean isMeasured() {
+    return machine.isTransactional() || (simulation.rehearsal().isPresent() && machine.isMeasured());
+  }
+
+  @Override
+  public long heapBytes() {
+    return machine.heapBytes();
   }
 
   CommandHistory history() {

@@ -96,7 +96,7 @@ final class Effects {
   /** The classes that look only at the direct cause of an exception. */
   private static final String DIRECT_CAUSE = ".FolderSnapshotException .log.FolderDisk .http.(HttpPeer|HttpPeers) "
     + "..(ClientExchange|Sidecar|BrowserEventStream|PendingWorkCheck|TransactionalServiceStateMachine|ClassLayout"
-    + "|ShownField|IndexMaintainer|StoredDataMonitor|OutdatedServerException|EarlyRefusal|MemberProbe|Reply) "
+    + "|ShownField|IndexMaintainer|StoredDataMonitor|OutdatedServerException|CommandHandlerOutcome|MemberProbe|Reply) "
     + ".testkit.*";
 
   static final ArchRule CAUSES = noClasses().that(not(named(".internal.util.Failures .Printable " + DIRECT_CAUSE)))

@@ -44,13 +44,8 @@ public final class KindMismatchDetector {
         || (!name.isEmpty() && machines.isTransactional(name) && machines.get(name).lastTransaction() == 0));
   }
 
-  /** The names of the state machines that were created with {@code Service.create}. */
-  public List<String> services() {
-    return List.copyOf(machines.transactional().keySet());
-  }
-
   /**
-   * Checks some of the {@link #services} against the first entry of a term.
+   * Checks some state machines of {@code Service.create} against the first entry of a term.
    *
    * @return the services that the leader of that term did not have
    * @throws WrongStateMachineKindException if the leader had another kind of state machine under such a name

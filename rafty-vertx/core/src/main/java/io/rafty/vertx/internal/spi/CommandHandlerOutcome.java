@@ -38,6 +38,22 @@ public record CommandHandlerOutcome(Buffer result, Optional<CommandFailedExcepti
       Optional.of(why), List.of());
   }
 
+  /**
+   * Creates a refusal that only means "not yet". It must stay out of the log, where it would become the permanent
+   * result for its idempotency key, so it is the cause of a rejection. The node unwraps it for the caller.
+   */
+  public static CommandHandlerOutcome refusedEarly(CommandFailedException refusal) {
+    RejectedException rejection = RejectedException.overloaded(OverloadCause.UPGRADE,
+      String.valueOf(refusal.getMessage()));
+    rejection.initCause(refusal);
+    return rejected(rejection);
+  }
+
+  /** The refusal that a rejection of {@link #refusedEarly} carries; empty for an ordinary rejection. */
+  public static Optional<CommandFailedException> earlyRefusal(RejectedException rejection) {
+    return rejection.getCause() instanceof CommandFailedException refusal ? Optional.of(refusal) : Optional.empty();
+  }
+
   /** Creates the outcome of a timer whose handler has failed. Nothing is logged, and the timer is kept. */
   public static CommandHandlerOutcome failedTimer(Bug bug) {
     return new CommandHandlerOutcome(Buffer.buffer(), Optional.empty(), new byte[0], Optional.of(bug),

@@ -30,7 +30,6 @@ public enum LeaderFitness {
   HANDS_OVER(2);
 
   private static final List<LeaderFitness> ALL = List.of(values());
-  private static final Set<String> PREPARATIONS = Set.of(HealthConditionKind.INDEX_BUILDING.stableName());
   private static final Set<String> UNABLE_TO_LEAD = Stream.of(HealthConditionKind.STOPPED,
     HealthConditionKind.DISK_STALLED, HealthConditionKind.STATE_MACHINE_FAILED, HealthConditionKind.OUTVOTED,
     HealthConditionKind.RESTORING_SNAPSHOT, HealthConditionKind.SCHEMA_CHANGED)
@@ -44,17 +43,16 @@ public enum LeaderFitness {
 
   /** The fitness of a server with these conditions, apart from the version of its code. */
   public static LeaderFitness of(List<NodeCondition> conditions) {
-    return hasAny(conditions, UNABLE_TO_LEAD) ? HANDS_OVER : hasAny(conditions, PREPARATIONS) ? PREPARING : FIT;
-  }
-
-  /** Called in each turn of a node, so it allocates nothing. */
-  private static boolean hasAny(List<NodeCondition> conditions, Set<String> kinds) {
+    LeaderFitness fitness = FIT;
+    // a node calls this in its turns, so it allocates nothing
     for (int i = 0; i < conditions.size(); i++) {
-      if (kinds.contains(conditions.get(i).kind())) {
-        return true;
+      if (UNABLE_TO_LEAD.contains(conditions.get(i).kind())) {
+        return HANDS_OVER;
+      } else if (HealthConditionKind.INDEX_BUILDING.is(conditions.get(i))) {
+        fitness = PREPARING;
       }
     }
-    return false;
+    return fitness;
   }
 
   /** True if the server may get the leadership from a leader that could keep it. */

@@ -10,7 +10,6 @@ import io.rafty.vertx.internal.session.Envelope;
 import io.rafty.vertx.internal.session.SessionId;
 import io.rafty.vertx.internal.session.TransactionEntries;
 import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
-import io.rafty.vertx.internal.spi.EarlyRefusal;
 import io.rafty.vertx.internal.spi.LeaderExecutedStateMachine;
 import io.rafty.vertx.internal.util.Invariant;
 import io.vertx.core.Completable;
@@ -25,6 +24,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +84,8 @@ public final class UncommittedTransactions {
   private final BooleanSupplier hasTime = this::hasTime;
   private final Deque<Transaction> queue = new ArrayDeque<>();
   private final Set<CommandId> queuedCommands = new HashSet<>();
-  private TransactionListener listener = new TransactionListener() { };
+  private LongConsumer beforeBatch = now -> { };
+  private Consumer<CommandHandlerOutcome.Bug> onBug = bug -> { };
   private long queuedBytes;
   /** The term and the index of the last entry that this server has evaluated. */
   private long lastTerm;
@@ -107,9 +109,10 @@ public final class UncommittedTransactions {
     this.maxOutcomeBytes = context.options().getMaxCommandBytes() - TransactionEntries.MAX_OVERHEAD_BYTES;
   }
 
-  /** Sets the listener. Called before the first command. */
-  public void reportTo(TransactionListener only) {
-    listener = only;
+  /** Sets the listeners. Called before the first command. */
+  public void reportTo(LongConsumer beforeBatch, Consumer<CommandHandlerOutcome.Bug> onBug) {
+    this.beforeBatch = beforeBatch;
+    this.onBug = onBug;
   }
 
   /** True if the commands of that state machine must be evaluated. */
@@ -182,7 +185,7 @@ public final class UncommittedTransactions {
                    LeaderAppendBatch batch) {
     if (batchWork == null) {
       applied();
-      listener.beforeBatch(now);
+      beforeBatch.accept(now);
       batchWork = batch.work();
       batchBegan = now;
     }
@@ -206,7 +209,8 @@ public final class UncommittedTransactions {
     if (waitsForCommit) {
       return false;
     } else if (rejection.isPresent()) {
-      batch.refuse(handler, Answer.failed(EarlyRefusal.in(rejection.get()).orElseThrow(rejection::get)));
+      batch.refuse(handler,
+        Answer.failed(CommandHandlerOutcome.earlyRefusal(rejection.get()).orElseThrow(rejection::get)));
     }
     return true;
   }
@@ -222,7 +226,7 @@ public final class UncommittedTransactions {
     waitsForCommit = outcome == CommandHandlerOutcome.AFTER_COMMIT;
     if (outcome.rejection().isPresent()) {
       batchRejections++;
-      outcome.bug().ifPresent(listener::handlerFailed);
+      outcome.bug().ifPresent(onBug);
       return outcome.rejection();
     }
     machine.uncommitted++;
@@ -249,7 +253,7 @@ public final class UncommittedTransactions {
   private Completable<Answer> reporting(CommandHandlerOutcome outcome, Completable<Answer> handler) {
     return outcome.bug().isEmpty() ? handler : (answer, failure) -> {
       if (failure == null && answer != Answer.VOID) {
-        outcome.bug().ifPresent(listener::handlerFailed);
+        outcome.bug().ifPresent(onBug);
       }
       handler.complete(answer, failure);
     };

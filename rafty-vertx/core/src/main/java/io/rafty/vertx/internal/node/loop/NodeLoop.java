@@ -125,7 +125,7 @@ final class NodeLoop {
     StateMachineParticipant machines = services.isEmpty() ? new StateMachineParticipant() { }
       : services.firstEntry().getValue().join(new MachineHost(context, core, commands, quota, heap,
         announcer.conditions(), instrumentation, inspection), services);
-    commands.transactions().reportTo(machines);
+    commands.transactions().reportTo(machines::beforeBatch, machines::handlerFailed);
     this.applier =
       new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection, quota, machines);
     this.farewell = new Farewell(context, core, commands);

@@ -246,17 +246,14 @@ public final class Applier implements NodeLoopParticipant {
   /** Between two batches, the state stands still for snapshots and digests. */
   private void endBatch() {
     Set<Veto> vetoes = EnumSet.noneOf(Veto.class);
-    if (context.machines().outdated().isPresent() || participant.missesMigration()) {
+    if (context.machines().outdated().isPresent()) {
       vetoes.add(Veto.OUTDATED_CODE);
     }
     if (context.machines().isAheadOf(core.lastApplied())) {
       vetoes.add(Veto.DATABASE_AHEAD);
     }
-    if (participant.isSchemaUnconfirmed()) {
-      vetoes.add(Veto.SCHEMA_UNCONFIRMED);
-    }
-    if (participant.schemaBlocksRollback()) {
-      vetoes.add(Veto.SCHEMA_BLOCKS_ROLLBACK);
+    participant.addVetoes(vetoes);
+    if (vetoes.contains(Veto.SCHEMA_BLOCKS_ROLLBACK)) {
       participant.lastingSchemaObstacle().ifPresent(snapshots::refuseRequests);
     }
     boolean isStateTrusted = !vetoes.contains(Veto.OUTDATED_CODE) && !vetoes.contains(Veto.SCHEMA_UNCONFIRMED);
@@ -487,8 +484,10 @@ public final class Applier implements NodeLoopParticipant {
     failIfOutdated();
     alarms.look();
     survey.look();
-    keyScopes.look();
-    keyDigests.look();
+    long keysDue = Math.min(keyScopes.deadline(), keyDigests.deadline());
+    if (keysDue != Long.MAX_VALUE && keysDue <= context.now()) {
+      context.wake();
+    }
     stateChanged();
     feed.serve();
     endBatch();

@@ -7,6 +7,7 @@ import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.commands.CommandRouter;
 import io.rafty.vertx.internal.node.events.Inspection;
 import io.rafty.vertx.internal.node.limits.KeyQuota;
+import io.rafty.vertx.internal.node.machine.UpgradeSurvey.Response;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.session.KeyDigests;
 import io.rafty.vertx.internal.session.MigratedCommand;
@@ -28,20 +29,13 @@ final class KeyDigestSwitch {
   private final NodeContext context;
   private final CommandRouter commands;
   private final KeyQuota quota;
-  private final FormatSurvey survey;
+  private final MemberSurvey survey;
 
   KeyDigestSwitch(NodeContext context, RaftCore core, CommandRouter commands, Inspection inspection, KeyQuota quota) {
     this.context = context;
     this.commands = commands;
     this.quota = quota;
-    this.survey = new FormatSurvey(context, core, inspection);
-  }
-
-  /** Schedules a turn if an attempt is due. Called after entries were applied. */
-  void look() {
-    if (isDue()) {
-      context.wake();
-    }
+    this.survey = new MemberSurvey(context, core, inspection);
   }
 
   /** When {@link #tick} must be called next. */
@@ -58,13 +52,8 @@ final class KeyDigestSwitch {
     return Math.max(survey.nextAttempt(), now + table.digestsKeptUntil() + 1 - commands.timeForEntries(now));
   }
 
-  private boolean isDue() {
-    long deadline = deadline();
-    return deadline != Long.MAX_VALUE && deadline <= context.now();
-  }
-
   void tick(long now) {
-    if (!isDue()) {
+    if (deadline() > context.now()) {
       return;
     }
     survey.beginAttempt(now);
@@ -72,20 +61,19 @@ final class KeyDigestSwitch {
       commands.perform(now, MigratedCommand.onlyTime(), (answer, failure) -> { });
     }
     if (!context.machine().sessions().keepsDigests()) {
-      survey.ask(this::onResponses);
+      survey.ask(any -> true, responses -> responses.ifPresent(this::onResponses));
     }
   }
 
-  private void onResponses(UpgradeSurvey members) {
+  private void onResponses(List<Response> members) {
     quota.surveyed(ids(members, report -> report.isPresent() && report.get().versions().formatLevel() < KEY_DIGESTS),
       ids(members, Optional::isEmpty));
-    if (survey.mayWrite() && members.allRead(KEY_DIGESTS) && !context.machine().sessions().keepsDigests()) {
+    if (survey.mayWrite() && Response.allRead(members, KEY_DIGESTS) && !context.machine().sessions().keepsDigests()) {
       commands.perform(context.now(), KeyDigests.turnOn(), (answer, failure) -> { });
     }
   }
 
-  private static List<String> ids(UpgradeSurvey members, Predicate<Optional<MemberReport>> test) {
-    return members.responses().stream().filter(each -> test.test(each.report())).map(each -> each.member().id())
-      .toList();
+  private static List<String> ids(List<Response> members, Predicate<Optional<MemberReport>> test) {
+    return members.stream().filter(each -> test.test(each.report())).map(each -> each.member().id()).toList();
   }
 }

@@ -5,6 +5,7 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.events.Inspection;
+import io.rafty.vertx.internal.node.machine.UpgradeSurvey.Response;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.session.Answer;
 import io.rafty.vertx.internal.session.Envelope;
@@ -22,7 +23,7 @@ final class KeyScopeSwitch {
 
   private final NodeContext context;
   private final RaftCore core;
-  private final FormatSurvey survey;
+  private final MemberSurvey survey;
   private final KeyScopes scopes;
   /** The term and the index of the last announcement that this server has appended. */
   private long announcedTerm;
@@ -33,17 +34,13 @@ final class KeyScopeSwitch {
   KeyScopeSwitch(NodeContext context, RaftCore core, Inspection inspection) {
     this.context = context;
     this.core = core;
-    this.survey = new FormatSurvey(context, core, inspection);
+    this.survey = new MemberSurvey(context, core, inspection);
     this.scopes = context.machine().commandCheck().keyScopes();
   }
 
   /** The entry from which keys are scoped, even if this leader has only appended it so far. */
   private OptionalLong from() {
     return scopes.from().isEmpty() && announcedTerm == core.term() ? OptionalLong.of(announcedAt) : scopes.from();
-  }
-
-  private boolean hasOpenedTerm() {
-    return context.machine().commandCheck().hasOpened(core.term());
   }
 
   /**
@@ -54,7 +51,7 @@ final class KeyScopeSwitch {
    */
   Optional<Answer> refusal(Envelope command) {
     OptionalLong from = from();
-    if (from.isEmpty() && !hasOpenedTerm()) {
+    if (from.isEmpty() && !context.machine().commandCheck().hasOpened(core.term())) {
       throw new RejectedException(Reason.NO_LEADER, "the leader is still applying its log: retry a little later");
     }
     if (from.isPresent() && command.isKeyedUntilScoped()) {
@@ -67,25 +64,13 @@ final class KeyScopeSwitch {
     return command.since() < from.orElse(0) ? Optional.of(Answer.expired(from.getAsLong())) : Optional.empty();
   }
 
-  /** Schedules a turn if the first survey is due. Called after entries were applied. */
-  void look() {
-    if (isDue()) {
-      context.wake();
-    }
-  }
-
   /** When {@link #tick} must be called next. */
   long deadline() {
     return (mustRepeat || from().isEmpty()) && survey.mayWrite() ? survey.nextAttempt() : Long.MAX_VALUE;
   }
 
-  private boolean isDue() {
-    long deadline = deadline();
-    return deadline != Long.MAX_VALUE && deadline <= context.now();
-  }
-
   void tick(long now) {
-    if (!isDue()) {
+    if (deadline() > context.now()) {
       return;
     }
     survey.beginAttempt(now);
@@ -93,8 +78,9 @@ final class KeyScopeSwitch {
       announce();
       return;
     }
-    survey.ask(members -> {
-      if (survey.mayWrite() && members.allRead(MemberReport.Versions.SCOPED_KEYS)) {
+    survey.ask(any -> true, responses -> {
+      if (survey.mayWrite()
+        && responses.filter(all -> Response.allRead(all, MemberReport.Versions.SCOPED_KEYS)).isPresent()) {
         announce();
       }
     });

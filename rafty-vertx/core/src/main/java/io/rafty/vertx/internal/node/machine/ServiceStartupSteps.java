@@ -44,8 +44,8 @@ public final class ServiceStartupSteps {
    */
   private Future<Void> checkKinds(RecoveredLog log) {
     List<TermRun> runs = log.termRuns();
-    return checkKinds(context.machine().kinds().services(), runs.subList(Math.max(0, runs.size() - MAX_TERMS),
-      runs.size()));
+    return checkKinds(List.copyOf(context.machines().transactional().keySet()),
+      runs.subList(Math.max(0, runs.size() - MAX_TERMS), runs.size()));
   }
 
   private Future<Void> checkKinds(List<String> names, List<TermRun> runs) {

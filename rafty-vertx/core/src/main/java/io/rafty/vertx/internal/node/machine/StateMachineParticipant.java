@@ -3,13 +3,15 @@ package io.rafty.vertx.internal.node.machine;
 import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.node.NodeLoopParticipant;
-import io.rafty.vertx.internal.node.commands.TransactionListener;
+import io.rafty.vertx.internal.node.snapshots.SnapshotPolicy.Veto;
 import io.rafty.vertx.internal.protocol.raft.Ready;
+import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
+import java.util.Set;
 
 /** The work of state machines beyond their commands, as one feature of the node. Called on the node's thread. */
-public interface StateMachineParticipant extends NodeLoopParticipant, TransactionListener {
+public interface StateMachineParticipant extends NodeLoopParticipant {
 
   /** Whether a leader must ask the members for their schemas or formats, although all versions are reached. */
   enum SurveyNeed {
@@ -28,6 +30,14 @@ public interface StateMachineParticipant extends NodeLoopParticipant, Transactio
     return LeaderFitness.FIT;
   }
 
+  /** Called on a leader before the first handler of a batch runs. */
+  default void beforeBatch(long now) {
+  }
+
+  /** Called if a handler has thrown an unexpected exception: when its entry is applied, or at once for a timer. */
+  default void handlerFailed(CommandHandlerOutcome.Bug bug) {
+  }
+
   /** Called after a batch of entries was applied, or a snapshot was restored. */
   default void applied() {
   }
@@ -43,25 +53,11 @@ public interface StateMachineParticipant extends NodeLoopParticipant, Transactio
   default void tickBetweenCommands(long now) {
   }
 
-  /**
-   * True while a schema in a later entry may show that this code has misread the stored data. The node then takes no
-   * digest, and takes a snapshot only if it is indispensable.
-   */
-  default boolean isSchemaUnconfirmed() {
-    return false;
+  /** Adds the reasons for which the schemas forbid a snapshot now. */
+  default void addVetoes(Set<Veto> vetoes) {
   }
 
-  /** True while the applied data is too old for this code, so that a snapshot could lose values for good. */
-  default boolean missesMigration() {
-    return false;
-  }
-
-  /** True if the code of the recorded schema could not restore its data from a snapshot of this server. */
-  default boolean schemaBlocksRollback() {
-    return false;
-  }
-
-  /** The message for callers that request a snapshot, if {@link #schemaBlocksRollback} is not about to end. */
+  /** The message for callers that request a snapshot, if {@link Veto#SCHEMA_BLOCKS_ROLLBACK} is not about to end. */
   default Optional<String> lastingSchemaObstacle() {
     return Optional.empty();
   }

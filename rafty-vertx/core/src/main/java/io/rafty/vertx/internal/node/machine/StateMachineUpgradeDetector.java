@@ -1,20 +1,17 @@
 package io.rafty.vertx.internal.node.machine;
 
-import io.rafty.vertx.Member;
-import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.events.Inspection;
 import io.rafty.vertx.internal.node.machine.StateMachineParticipant.SurveyNeed;
+import io.rafty.vertx.internal.node.machine.UpgradeSurvey.Response;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.session.Machines;
 import io.rafty.vertx.internal.util.ExceptionSafeCalls;
-import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /**
  * Detects when all members run a new version of a state machine, and records that version in the log. The leader polls
@@ -29,13 +26,11 @@ final class StateMachineUpgradeDetector {
   private final NodeContext context;
   private final RaftCore core;
   private final Machines machines;
-  private final Inspection inspection;
+  private final MemberSurvey survey;
   private final StateMachineParticipant participant;
   /** The state machines that have a version on this server. */
   private final List<String> names;
-  private boolean asking;
   private long askedTerm;
-  private long next;
   /** The last term in which a survey has ended. The next field has the index of the entry with its result. */
   private long surveyedTerm;
   private long notedAt;
@@ -45,7 +40,7 @@ final class StateMachineUpgradeDetector {
     this.context = context;
     this.core = core;
     this.machines = context.machines();
-    this.inspection = inspection;
+    this.survey = new MemberSurvey(context, core, inspection);
     this.participant = participant;
     this.names = machines.names().stream().filter(name -> machines.version(name) > 0).toList();
   }
@@ -82,51 +77,40 @@ final class StateMachineUpgradeDetector {
 
   /** When {@link #tick} must be called next. */
   long deadline() {
-    if (!isAhead() || asking || !core.isLeader() || awaitsRecord() || core.appliedState().isStopped()
+    if (!isAhead() || !core.isLeader() || awaitsRecord() || core.appliedState().isStopped()
       || (!machines.transactional().isEmpty() && !context.machine().commandCheck().hasOpened(core.term()))) {
       // an entry that is not applied yet may show that this code does not fit the stored data
       return Long.MAX_VALUE;
     }
-    return askedTerm == core.term() ? next : context.now();
+    long next = survey.nextAttempt();
+    return askedTerm == core.term() || next == Long.MAX_VALUE ? next : context.now();
   }
 
   void tick(long now) {
     if (deadline() <= context.now()) {
-      List<Member> members = replicas();
-      List<Future<MemberReport>> reports = members.stream()
-        .filter(member -> !member.id().equals(context.options().getNodeId()))
-        .map(member -> inspection.of(member, core.clusterId())).toList();
-      long term = core.term();
-      asking = true;
-      askedTerm = term;
-      next = now + context.options().getMaxElectionTimeout();
-      context.back(Future.join(reports), (all, silent) -> onReports(term, members, reports));
+      askedTerm = core.term();
+      survey.beginAttempt(now);
+      survey.ask(member -> !member.role().witnesses(), this::onResponses);
     }
   }
 
-  private List<Member> replicas() {
-    return core.state().configuration().everybody().stream().filter(member -> !member.role().witnesses()).toList();
+  private Optional<UpgradeSurvey.Decision> review(List<Response> responses) {
+    boolean ignoresSilent = !machines.haveChanged();
+    boolean hasSilent = responses.stream().anyMatch(each -> each.report().isEmpty());
+    boolean isUsable = core.isLeader() && ExceptionSafeCalls.run(core::admit).isEmpty()
+      && !(ignoresSilent && hasSilent && core.appliedState().hasCommandsToApply());
+    return !isUsable ? Optional.empty() : participant.reviewSchemas(
+      new UpgradeSurvey(responses, successors(responses), ignoresSilent, newVersions(responses, ignoresSilent)));
   }
 
-  private void onReports(long term, List<Member> asked, List<Future<MemberReport>> reports) {
-    asking = false;
-    context.wake();
-    boolean ignoresSilent = !machines.haveChanged();
-    List<Member> others = asked.stream().filter(member -> !member.id().equals(context.options().getNodeId())).toList();
-    List<UpgradeSurvey.Response> responses = IntStream.range(0, others.size()).mapToObj(i ->
-      new UpgradeSurvey.Response(others.get(i), Optional.ofNullable(reports.get(i).result()))).toList();
-    boolean isUsable = core.isLeader() && core.term() == term && asked.equals(replicas())
-      && ExceptionSafeCalls.run(core::admit).isEmpty()
-      && !(ignoresSilent && reports.stream().anyMatch(Future::failed) && core.appliedState().hasCommandsToApply());
-    Optional<UpgradeSurvey.Decision> decision = !isUsable ? Optional.empty()
-      : participant.reviewSchemas(
-        new UpgradeSurvey(responses, successors(responses), ignoresSilent, newVersions(responses, ignoresSilent)));
+  private void onResponses(Optional<List<Response>> responses) {
+    Optional<UpgradeSurvey.Decision> decision = responses.flatMap(this::review);
     if (decision.isEmpty()) {
       // nothing was decided, so the first commands keep waiting, and the survey is repeated soon
-      next = context.now() + context.options().getHeartbeatInterval();
+      survey.retrySoon();
       return;
     }
-    surveyedTerm = term;
+    surveyedTerm = core.term();
     notedAt = 0;
     JsonObject reached = new JsonObject();
     decision.get().versions().forEach(reached::put);
@@ -136,12 +120,12 @@ final class StateMachineUpgradeDetector {
     }
   }
 
-  private List<UpgradeSurvey.Response> successors(List<UpgradeSurvey.Response> responses) {
+  private List<Response> successors(List<Response> responses) {
     return core.successors().stream().flatMap(id -> responses.stream().filter(each -> each.member().id().equals(id)))
       .filter(each -> each.report().isPresent() || core.liveFollowers().contains(each.member().id())).toList();
   }
 
-  private SortedMap<String, Integer> newVersions(List<UpgradeSurvey.Response> responses, boolean ignoresSilent) {
+  private SortedMap<String, Integer> newVersions(List<Response> responses, boolean ignoresSilent) {
     SortedMap<String, Integer> versions = new TreeMap<>();
     for (String name : names) {
       // witnesses are recognized by their reports, because the first configuration lists a witness as an ordinary voter

@@ -18,18 +18,14 @@ import java.util.SortedMap;
 public record UpgradeSurvey(List<Response> responses, List<Response> successors, boolean ignoresSilent,
                             SortedMap<String, Integer> versions) {
 
-  /**
-   * True if each member has responded, and reads the formats of this level.
-   *
-   * @param formatLevel a constant of {@link MemberReport.Versions}
-   */
-  public boolean allRead(int formatLevel) {
-    return responses.stream()
-      .allMatch(each -> each.report.filter(report -> report.versions().formatLevel() >= formatLevel).isPresent());
-  }
-
   /** A member and its report. The report is empty if the member did not respond. */
   public record Response(Member member, Optional<MemberReport> report) {
+
+    /** True if each member has responded, and reads the formats of a level of {@link MemberReport.Versions}. */
+    public static boolean allRead(List<Response> responses, int formatLevel) {
+      return responses.stream()
+        .allMatch(each -> each.report.filter(report -> report.versions().formatLevel() >= formatLevel).isPresent());
+    }
 
     /**
      * The version of a state machine on this member. It counts as 0 if the member's release does not report reached

@@ -209,7 +209,7 @@ public final class Peers implements NodeLoopParticipant {
   }
 
   private void adviseMigration(String address) {
-    if (!advisedMigration && !context.machine().kinds().services().isEmpty()) {
+    if (!advisedMigration && !context.machines().transactional().isEmpty()) {
       advisedMigration = true;
       context.lines().advise("the server at " + address + " rejects this server. If they are meant to be one cluster,"
         + " check that both use Service.create. " + WrongStateMachineKindException.MIGRATION);

@@ -58,7 +58,7 @@ public final class WaitingEventReaders {
     this.core = core;
     this.commands = commands;
     this.reads = reads;
-    this.services = context.machine().kinds().services();
+    this.services = List.copyOf(context.machines().transactional().keySet());
   }
 
   /** Completes {@code reader} with the page that follows its position, as soon as there is such a page. */

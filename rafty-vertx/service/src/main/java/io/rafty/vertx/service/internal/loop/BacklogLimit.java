@@ -5,39 +5,28 @@ public interface BacklogLimit {
 
   /** The limit of a state machine without a node. */
   BacklogLimit NONE = new BacklogLimit() {
-    @Override
-    public long headroom(WorkKind kind) {
-      return Long.MAX_VALUE;
-    }
-
-    @Override
-    public long minimum() {
-      return Long.MAX_VALUE / 4;
-    }
-
-    @Override
-    public boolean isNeededElsewhere(String command) {
-      return false;
-    }
-
-    @Override
-    public String whyFull() {
-      return "";
-    }
   };
 
   /**
    * Returns by how many bytes the committed backlog may grow before this kind of work has used up its allowance on any
    * voter. The result is 0 or less if that has already happened.
    */
-  long headroom(WorkKind kind);
+  default long headroom(WorkKind kind) {
+    return Long.MAX_VALUE;
+  }
 
   /** The backlog size in bytes that each service is always allowed, even if the backlogs' share of the heap is full. */
-  long minimum();
+  default long minimum() {
+    return Long.MAX_VALUE / 4;
+  }
 
   /** True if a consumer of another service, on any voter, cannot go on without a command with that class name. */
-  boolean isNeededElsewhere(String command);
+  default boolean isNeededElsewhere(String command) {
+    return false;
+  }
 
   /** Returns a message that names the voter whose share of the heap is full, and says what to do. */
-  String whyFull();
+  default String whyFull() {
+    return "";
+  }
 }

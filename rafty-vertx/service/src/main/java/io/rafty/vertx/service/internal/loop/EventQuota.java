@@ -20,12 +20,10 @@ final class EventQuota implements BacklogLimit {
    */
   private static final double HYSTERESIS = 0.9;
 
-  private record Counted(TransactionalMachine machine, EventMemory.Part part) {
-  }
-
   private final MachineHost host;
   private final EventMemory memory;
-  private final List<Counted> services;
+  private final List<TransactionalMachine> services;
+  /** The part of each service. */
   private final List<EventMemory.Part> parts;
   private final VoterQuotas voters;
   private long backlog;
@@ -34,8 +32,8 @@ final class EventQuota implements BacklogLimit {
   EventQuota(MachineHost host, Collection<TransactionalMachine> machines) {
     this.host = host;
     this.memory = host.heap().events();
-    this.services = machines.stream().map(machine -> new Counted(machine, memory.join())).toList();
-    this.parts = services.stream().map(Counted::part).toList();
+    this.services = List.copyOf(machines);
+    this.parts = services.stream().map(each -> memory.join()).toList();
     this.voters = host.backlogQuotas();
   }
 
@@ -43,8 +41,8 @@ final class EventQuota implements BacklogLimit {
   void dropExcess() {
     backlog = 0;
     for (int i = 0; i < services.size() && !hasStopped; i++) {
-      TransactionalMachine machine = services.get(i).machine;
-      EventMemory.Part part = services.get(i).part;
+      TransactionalMachine machine = services.get(i);
+      EventMemory.Part part = parts.get(i);
       part.set(machine.eventBytes(), machine.backlogBytes());
       long kept = part.bytesToKeep();
       if (kept < machine.eventBytes()) {
@@ -86,7 +84,7 @@ final class EventQuota implements BacklogLimit {
   public boolean isNeededElsewhere(String command) {
     // The services of one node may wait for each other too. This runs for each command, so it uses no stream.
     for (int i = 0; i < services.size() && services.size() > 1; i++) {
-      TransactionalMachine other = services.get(i).machine;
+      TransactionalMachine other = services.get(i);
       if (other.backlogBytes() > 0 && other.neededCommands().contains(command)) {
         return true;
       }
@@ -102,7 +100,7 @@ final class EventQuota implements BacklogLimit {
 
   void tick(long now) {
     for (int i = 0; i < services.size(); i++) {
-      TransactionalMachine machine = services.get(i).machine;
+      TransactionalMachine machine = services.get(i);
       parts.get(i).needs(host.isLeader() && machine.backlogBytes() > 0 ? machine.neededCommands() : Set.of());
     }
     boolean wasFull = host.conditions().has(HealthConditionKind.BACKLOG_FULL);

@@ -99,7 +99,8 @@ final class HandlerMonitor implements HandlerLimits {
   }
 
   void surveyed(UpgradeSurvey survey) {
-    allReadMarksIn = hasUnmarkedTimers && survey.allRead(MemberReport.Versions.FAILED_TIMERS) ? host.term() : 0;
+    allReadMarksIn = hasUnmarkedTimers
+      && UpgradeSurvey.Response.allRead(survey.responses(), MemberReport.Versions.FAILED_TIMERS) ? host.term() : 0;
   }
 
   @Override

@@ -5,9 +5,11 @@ import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.node.machine.MachineHost;
 import io.rafty.vertx.internal.node.machine.StateMachineParticipant;
 import io.rafty.vertx.internal.node.machine.UpgradeSurvey;
+import io.rafty.vertx.internal.node.snapshots.SnapshotPolicy.Veto;
 import io.rafty.vertx.internal.spi.CommandHandlerOutcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** Runs all work of a node's services other than commands and queries, as one participant of the node's loop. */
@@ -70,7 +72,7 @@ final class ServiceParticipant implements StateMachineParticipant {
 
   @Override
   public void caughtUp() {
-    storedData.caughtUp();
+    machines.values().forEach(TransactionalMachine::caughtUp);
   }
 
   @Override
@@ -79,25 +81,13 @@ final class ServiceParticipant implements StateMachineParticipant {
   }
 
   @Override
-  public boolean isSchemaUnconfirmed() {
-    return storedData.mayFindSchema() || storedData.mayRejectCode();
-  }
-
-  @Override
-  public boolean missesMigration() {
-    return storedData.missesMigration();
-  }
-
-  @Override
-  public boolean schemaBlocksRollback() {
-    return storedData.objectionToSnapshots().isPresent();
+  public void addVetoes(Set<Veto> vetoes) {
+    storedData.addVetoes(vetoes);
   }
 
   @Override
   public Optional<String> lastingSchemaObstacle() {
-    return storedData.objectionToSnapshots().filter(any -> storedData.isSettled())
-      .map(difference -> difference + ", so a snapshot would prevent the rollback of this server: ask another"
-        + " server, or retry when the deployment is finished or rolled back");
+    return storedData.lastingObstacle();
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.node.BulkWork;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.machine.MachineHost;
+import io.rafty.vertx.internal.node.snapshots.SnapshotPolicy.Veto;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.Predicate;
 
 /**
  * Reports mismatches between the code of this server's services and their stored data that do not stop the server from
@@ -52,50 +52,34 @@ final class StoredDataMonitor {
     return replayed;
   }
 
-  /**
-   * True while the rest of the log may still contain the first schema of a service, which could be incompatible with
-   * this code.
-   */
-  boolean mayFindSchema() {
-    return !names.isEmpty() && !hasReplayed()
-      && names.stream().anyMatch(name -> own(name).recordedId().isEmpty());
-  }
-
-  /** True while this code may be misreading the data, and will be rejected unless a later entry records it. */
-  boolean mayRejectCode() {
-    return anyService(SchemaStatus.Facts::areInDoubt);
-  }
-
-  boolean missesMigration() {
-    return anyService(SchemaStatus.Facts::missesMigration);
-  }
-
-  private boolean anyService(Predicate<SchemaStatus.Facts> test) {
-    for (int i = 0; i < names.size(); i++) {
-      if (test.test(own(names.get(i)).facts())) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** Returns the schema difference, if any, that would make a snapshot prevent the rollback of this server. */
-  Optional<String> objectionToSnapshots() {
+  /** Called after each batch of entries, so it allocates nothing. */
+  void addVetoes(Set<Veto> vetoes) {
     for (int i = 0; i < names.size(); i++) {
       SchemaStatus status = own(names.get(i));
+      if (status.facts().missesMigration()) {
+        vetoes.add(Veto.OUTDATED_CODE);
+      }
+      // the rest of the log may still contain the first schema, which could be incompatible with this code
+      if (status.facts().areInDoubt() || (!hasReplayed() && status.recordedId().isEmpty())) {
+        vetoes.add(Veto.SCHEMA_UNCONFIRMED);
+      }
       if (status.snapshotChange().isPresent()) {
-        return status.snapshotChange();
+        vetoes.add(Veto.SCHEMA_BLOCKS_ROLLBACK);
       }
     }
-    return Optional.empty();
   }
 
   /**
-   * True if the recorded schema may not change soon: this server has replayed its log, and is no leader that must
-   * record its schema or hand over.
+   * Why a snapshot would prevent the rollback of this server. Empty if the recorded schema may change soon, because
+   * this server is replaying its log, or is a leader that must record its schema or hand over.
    */
-  boolean isSettled() {
-    return hasReplayed() && (!host.isLeader() || names.stream().allMatch(name -> own(name).unversioned().isEmpty()));
+  Optional<String> lastingObstacle() {
+    if (!hasReplayed() || (host.isLeader() && names.stream().anyMatch(name -> own(name).unversioned().isPresent()))) {
+      return Optional.empty();
+    }
+    return names.stream().flatMap(name -> own(name).snapshotChange().stream()).findFirst()
+      .map(difference -> difference + ", so a snapshot would prevent the rollback of this server: ask another"
+        + " server, or retry when the deployment is finished or rolled back");
   }
 
   /**
@@ -124,10 +108,6 @@ final class StoredDataMonitor {
       + (status.snapshotChange().isPresent() ? ". Until then, it takes no snapshots, and its log grows" : "");
   }
 
-  void caughtUp() {
-    machines.values().forEach(TransactionalMachine::caughtUp);
-  }
-
   void tick() {
     applied();
     if (!searching.isWaiting()) {
@@ -136,7 +116,7 @@ final class StoredDataMonitor {
   }
 
   private void search() {
-    if (names.isEmpty() || !hasReplayed() || host.failedAt() > 0) {
+    if (!hasReplayed() || host.failedAt() > 0) {
       return;
     }
     searching.begin(context.now());

@@ -4,16 +4,17 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.events.Inspection;
+import io.rafty.vertx.internal.node.machine.UpgradeSurvey.Response;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Asks all other members which formats they read, before an entry turns a format on. Paces these attempts. */
-final class FormatSurvey {
+/** Asks the other members about their code, before an entry turns a format or a version on. Paces these attempts. */
+final class MemberSurvey {
 
   private final NodeContext context;
   private final RaftCore core;
@@ -21,7 +22,7 @@ final class FormatSurvey {
   private boolean asking;
   private long next;
 
-  FormatSurvey(NodeContext context, RaftCore core, Inspection inspection) {
+  MemberSurvey(NodeContext context, RaftCore core, Inspection inspection) {
     this.context = context;
     this.core = core;
     this.inspection = inspection;
@@ -41,9 +42,13 @@ final class FormatSurvey {
     next = now + context.options().getMaxElectionTimeout();
   }
 
-  /** Passes on the responses, unless the term or the members have changed in the meantime. */
-  void ask(Consumer<UpgradeSurvey> handler) {
-    List<Member> members = core.state().configuration().everybody();
+  void retrySoon() {
+    next = context.now() + context.options().getHeartbeatInterval();
+  }
+
+  /** Asks the members that count. The handler gets no responses if the term or those members have changed meanwhile. */
+  void ask(Predicate<Member> counts, Consumer<Optional<List<Response>>> handler) {
+    List<Member> members = members(counts);
     List<Member> others = members.stream().filter(each -> !each.id().equals(context.options().getNodeId())).toList();
     List<Future<MemberReport>> reports = others.stream().map(each -> inspection.of(each, core.clusterId())).toList();
     long term = core.term();
@@ -51,11 +56,13 @@ final class FormatSurvey {
     context.back(Future.join(reports), (all, silent) -> {
       asking = false;
       context.wake();
-      if (core.term() == term && members.equals(core.state().configuration().everybody())) {
-        handler.accept(new UpgradeSurvey(IntStream.range(0, others.size()).mapToObj(i ->
-          new UpgradeSurvey.Response(others.get(i), Optional.ofNullable(reports.get(i).result()))).toList(),
-          List.of(), false, new TreeMap<>()));
-      }
+      List<Response> responses = IntStream.range(0, others.size())
+        .mapToObj(i -> new Response(others.get(i), Optional.ofNullable(reports.get(i).result()))).toList();
+      handler.accept(Optional.of(responses).filter(any -> core.term() == term && members.equals(members(counts))));
     });
+  }
+
+  private List<Member> members(Predicate<Member> counts) {
+    return core.state().configuration().everybody().stream().filter(counts).toList();
   }
 }
