@@ -150,6 +150,28 @@ class StoredSchemaTest {
   }
 
   @Test
+  void aServerWithAChangedSchemaWaitsForAVoterWhoseDiskStallsBriefly() {
+    start();
+    deploy(Shops.FORGOTTEN_SINCE, "c");
+    deploy(Shops.FORGOTTEN_SINCE, "a");
+    assertEquals("b", leader());
+    cluster.server("b").disk().stall(true);
+    Future<?> milk = shop("b").request(new Shops.Add("milk"));
+    cluster.runUntil("another server leads", 10_000,
+      () -> cluster.leader().filter(server -> !server.id().equals("b")).isPresent());
+    cluster.run(500);
+    assertEquals(List.of("disk-stalled"), conditions("b"));
+    cluster.server("b").disk().stall(false);
+    cluster.await(milk);
+    acknowledged.add("milk");
+    cluster.run(5_000);
+    assertEquals("b", leader());
+
+    deploy(Shops.FIRST, "a", "c");
+    assertWell();
+  }
+
+  @Test
   @Tag("full")
   void priorityDoesNotMakeAServerWithAChangedSchemaTheLeader() {
     start(options -> options.setPriority(5));

@@ -3,11 +3,13 @@ package io.rafty.vertx.internal.protocol.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.protocol.CoreBench;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +25,15 @@ class LeaderFitnessTest {
     AppendEntriesResponse response = new AppendEntriesResponse(1, true, 1, 0, field);
     assertEquals(fitness, LeaderFitness.decode(response.conflictIndex()));
     assertEquals(delay, response.applyDelay());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"quota-full,FIT", "of-a-later-release,FIT", "index-building,PREPARING", "stopped,HANDS_OVER",
+    "disk-stalled,HANDS_OVER", "state-machine-failed,HANDS_OVER", "outvoted,HANDS_OVER",
+    "restoring-snapshot,HANDS_OVER", "index-building schema-changed,HANDS_OVER"})
+  void theWorstConditionDecides(String kinds, LeaderFitness fitness) {
+    assertEquals(fitness,
+      LeaderFitness.of(Stream.of(kinds.split(" ")).map(kind -> new NodeCondition(kind, "", "a detail")).toList()));
   }
 
   @Test
