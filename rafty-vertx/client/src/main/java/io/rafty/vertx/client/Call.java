@@ -327,8 +327,9 @@ final class Call {
       latest = Optional.of(rejected);
     }
     if (failed.permanent() || expired && (uncertain || message.hasSince())) {
-      end(Future.failedFuture(uncertain ? unknown("may have been applied, and cannot safely be sent again")
-        : failed.failure()));
+      String code = failed.failure() instanceof UnknownOutcomeException outcome ? outcome.code() : "";
+      end(Future.failedFuture(!uncertain ? failed.failure() : new UnknownOutcomeException(code,
+        "the command may have been applied, and cannot safely be sent again" + attempts())));
       return;
     }
     if (expired && mayBeOvertaken()) {

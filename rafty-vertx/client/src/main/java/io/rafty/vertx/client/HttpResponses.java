@@ -103,8 +103,11 @@ final class HttpResponses {
     if (status >= 400 && status < 500 && !GIVEN_UP.contains(status)) {
       return refused("responded with status " + status + ", but not like a rafty-vertx server: check the path", pause);
     }
-    return new Failed(new UnknownOutcomeException(error.isEmpty() ? "answered " + status : what), false,
-      text(json, "reason").startsWith(FixedLimits.RESULT_TOO_LARGE), Optional.empty(), pause);
+    // a server of release f0f00534 sends no code
+    String code = text(json, "code").isEmpty() && text(json, "reason").startsWith(FixedLimits.RESULT_TOO_LARGE)
+      ? UnknownOutcomeException.RESULT_TOO_LARGE : text(json, "code");
+    return new Failed(new UnknownOutcomeException(code, error.isEmpty() ? "answered " + status : what), false,
+      code.equals(UnknownOutcomeException.RESULT_TOO_LARGE), Optional.empty(), pause);
   }
 
   /** The outcome is unknown. */

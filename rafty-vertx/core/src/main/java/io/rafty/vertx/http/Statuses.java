@@ -11,6 +11,7 @@ import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.internal.transport.exchange.ErrorBodyOverride;
 import io.rafty.vertx.internal.transport.exchange.RouteCommands;
 import io.rafty.vertx.internal.util.Failures;
@@ -202,6 +203,8 @@ public final class Statuses {
     JsonObject body = new JsonObject().put("error", Answer.to(failure).error).put("reason", reason(failure));
     if (failure instanceof CommandFailedException refusal && !refusal.code().isEmpty()) {
       body.put("code", refusal.code());
+    } else if (failure instanceof UnknownOutcomeException unknown && !unknown.code().isEmpty()) {
+      body.put("code", unknown.code());
     } else if (failure instanceof RejectedException rejected && !rejected.overloadCause().isEmpty()) {
       body.put("cause", rejected.overloadCause());
     }

@@ -88,7 +88,7 @@ public final class Answer {
       .appendString(failure.code().isEmpty() ? "" : BEFORE_CODE + failure.code()));
   }
 
-  /** Stands in for a result that its caller does not get. */
+  /** Stands in for a result that is too large for its caller. */
   public static Answer withheld(String why) {
     return read(FORGOTTEN.toBuffer().appendString(why));
   }

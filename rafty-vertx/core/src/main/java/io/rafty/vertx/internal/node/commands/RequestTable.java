@@ -503,8 +503,9 @@ public final class RequestTable {
   /** The leader no longer has the result. A follower that has yet to apply the command will compute it too. */
   private void forgotten(PendingRequest request, Answer answer) {
     boolean withheld = answer.length() > 1;
-    UnknownOutcomeException unknown = new UnknownOutcomeException(withheld ? answer.result().toString()
-      : "the command was already applied or abandoned, and its result is no longer known");
+    UnknownOutcomeException unknown = withheld
+      ? new UnknownOutcomeException(UnknownOutcomeException.RESULT_TOO_LARGE, answer.result().toString())
+      : new UnknownOutcomeException("the command was already applied or abandoned, and its result is no longer known");
     if (withheld || performer.isLeader() || options.isWitness() || request.ownSession().isEmpty()) {
       request.end(unknown);
     } else if (request.isHeld()) {

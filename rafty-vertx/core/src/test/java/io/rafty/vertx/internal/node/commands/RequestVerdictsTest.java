@@ -396,6 +396,7 @@ class RequestVerdictsTest {
     Future<Buffer> withheld = answeredWith(Answer.withheld("too large"));
     assertUnknown(withheld);
     assertEquals("too large", withheld.cause().getMessage());
+    assertEquals(UnknownOutcomeException.RESULT_TOO_LARGE, ((UnknownOutcomeException) withheld.cause()).code());
   }
 
   private Future<Buffer> answeredWith(Answer answer) {
