@@ -65,6 +65,13 @@
       <property name="format" value="catch \(RuntimeException \| Error\b"/>
       <property name="message" value="This misses the checked exceptions that Kotlin throws: use ExceptionSafeCalls."/>
     </module>
+    <module name="Regexp">
+      <property name="id" value="library"/>
+      <property name="illegalPattern" value="true"/>
+      <property name="ignoreComments" value="true"/>
+      <property name="format" value="(\bgetMessage\(\)|\bFailures\.(message|describe)\([^()]*\))\)?\s*\.(contains|startsWith|endsWith|matches)\("/>
+      <property name="message" value="Do not decide by the text of a message: give the failure a type or a code."/>
+    </module>
 
     <!-- The examples and the benchmarks. ArchitectureTest has this rule for the library. -->
     <module name="RegexpSinglelineJava">

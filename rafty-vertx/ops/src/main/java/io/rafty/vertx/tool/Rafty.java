@@ -47,6 +47,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -160,8 +161,9 @@ public final class Rafty {
 
   private static ToolException explain(ParameterException mistake) {
     CommandLine command = mistake.getCommandLine();
-    String what = mistake.getMessage().startsWith("RAFTY_") ? mistake.getMessage()
-      : mistake.getMessage().substring(0, 1).toLowerCase(Locale.ROOT) + mistake.getMessage().substring(1);
+    // only a capitalized word loses its capital, and not the name of a variable
+    String what = Pattern.compile("^\\p{Lu}(?!\\p{Lu})").matcher(mistake.getMessage())
+      .replaceFirst(capital -> capital.group().toLowerCase(Locale.ROOT));
     String next = "see '" + command.getCommandSpec().qualifiedName() + " --help'";
     if (mistake instanceof UnmatchedArgumentException unknown && !unknown.getUnmatched().isEmpty()) {
       // without the value, which may be a secret

@@ -14,6 +14,8 @@ record StateMachineObservations(int version, Map<String, StateMachineResponse> v
 
   static final String DIGEST = "stateDigest()";
   static final String SNAPSHOT = "the bytes of the snapshot";
+  private static final String SAME_BYTES = "\n  If equal states can produce snapshots with different bytes, as"
+    + " databases do, implement stateDigest(), or use queries and TestOptions.setCompareSnapshots(false).";
 
   /** Describes the first view that differs, as a phrase that can follow "differ in". */
   Optional<String> difference(String who, StateMachineObservations other, String whoElse) {
@@ -26,7 +28,8 @@ record StateMachineObservations(int version, Map<String, StateMachineResponse> v
         other.views.getOrDefault(view.getKey(), StateMachineResponse.refusal("there is none"));
       // compare snapshots as sorted bytes, because equal hash maps may write their entries in different orders
       if (!ours.equals(theirs) && !(view.getKey().equals(SNAPSHOT) && Arrays.equals(sorted(ours), sorted(theirs)))) {
-        return Optional.of(view.getKey() + ours.beside(who, theirs, whoElse));
+        return Optional.of(view.getKey() + ours.beside(who, theirs, whoElse)
+          + (view.getKey().equals(SNAPSHOT) ? SAME_BYTES : ""));
       }
     }
     return Optional.empty();

@@ -36,8 +36,11 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class DnsExchange extends SimpleChannelInboundHandler<DnsResponse> {
 
-  /** DENIAL is an authoritative NXDOMAIN, HEARSAY a non-authoritative one, and PART a truncated response. */
-  enum Kind { PLAIN, DENIAL, HEARSAY, PART }
+  /**
+   * DENIAL is an authoritative NXDOMAIN, HEARSAY a non-authoritative one, and PART a truncated response. ZONE_ERROR is
+   * a SERVFAIL, and ERROR any other error that the server has returned.
+   */
+  enum Kind { PLAIN, DENIAL, HEARSAY, PART, ZONE_ERROR, ERROR }
 
   /**
    * The response of a name server.
@@ -56,7 +59,7 @@ final class DnsExchange extends SimpleChannelInboundHandler<DnsResponse> {
     }
 
     boolean answered() {
-      return trouble.isEmpty() || trouble.startsWith("answers");
+      return trouble.isEmpty() || kind == Kind.PART || kind == Kind.ZONE_ERROR || kind == Kind.ERROR;
     }
   }
 
@@ -149,7 +152,8 @@ final class DnsExchange extends SimpleChannelInboundHandler<DnsResponse> {
     reply.tryComplete(response.isTruncated() ? new Reply(found, "answers only in part", Kind.PART, "")
       : response.code().equals(DnsResponseCode.NXDOMAIN)
       ? new Reply("", response.isAuthoritativeAnswer() ? Kind.DENIAL : Kind.HEARSAY)
-      : !response.code().equals(DnsResponseCode.NOERROR) ? new Reply("answers " + response.code(), Kind.PLAIN)
+      : !response.code().equals(DnsResponseCode.NOERROR) ? new Reply("answers " + response.code(),
+        response.code().equals(DnsResponseCode.SERVFAIL) ? Kind.ZONE_ERROR : Kind.ERROR)
       : new Reply(found, knows ? "" : "refers to other name servers", Kind.PLAIN, found.isEmpty() ? alias : ""));
   }
 

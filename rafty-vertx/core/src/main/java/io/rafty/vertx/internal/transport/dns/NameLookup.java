@@ -205,7 +205,7 @@ public final class NameLookup {
     }
     return askBoth(dns, names.get(0)).compose(reply -> {
       // continue after an error only if it is limited to one zone: a later domain may have another host with this name
-      boolean on = reply.trouble().isEmpty() || reply.denies() || reply.trouble().contains("ServFail")
+      boolean on = reply.trouble().isEmpty() || reply.denies() || reply.kind() == Kind.ZONE_ERROR
         || names.get(0).equals(name);
       String last = Objects.requireNonNull(origin.get());
       return !reply.addresses().isEmpty() ? Future.succeededFuture(reply.addresses()) : search(dns,
@@ -265,7 +265,7 @@ public final class NameLookup {
     }
     return reply.compose(last -> last.alias().isEmpty() ? Future.succeededFuture(last)
       : aliases > 0 ? ask(dns, last.alias(), ipv6, aliases - 1)
-      : Future.succeededFuture(new Reply("answers with endless aliases", Kind.PLAIN)));
+      : Future.succeededFuture(new Reply("answers with endless aliases", Kind.ERROR)));
   }
 
   /**
