@@ -250,6 +250,6 @@ sealed class SimulatedService extends SimulatedStateMachine implements Transacti
 
   @Override
   public boolean hasConverted() {
-    return get("hasConverted()", TransactionalMachine::hasConverted);
+    return get("hasConverted()", own -> own.hasConverted());
   }
 }

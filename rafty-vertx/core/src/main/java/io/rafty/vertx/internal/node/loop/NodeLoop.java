@@ -123,7 +123,7 @@ final class NodeLoop {
       beginning.snapshot());
     this.repair = new DiskDamageRepair(context, core, snapshots, reads, announcer, beginning.repair());
     StateMachineParticipant machines = services.isEmpty() ? new StateMachineParticipant() { }
-      : services.firstEntry().getValue().join(new MachineHost(context, core, commands, quota, heap,
+      : services.sequencedValues().getFirst().join(new MachineHost(context, core, commands, quota, heap,
         announcer.conditions(), instrumentation, inspection), services);
     commands.transactions().reportTo(machines::beforeBatch, machines::handlerFailed);
     this.applier =
