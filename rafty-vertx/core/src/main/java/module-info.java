@@ -34,23 +34,20 @@ module io.rafty.vertx.core {
   exports io.rafty.vertx.internal.memory to io.rafty.vertx, io.rafty.vertx.shared, io.rafty.vertx.cluster;
   exports io.rafty.vertx.internal.node to io.rafty.vertx, io.rafty.vertx.client, io.rafty.vertx.shared,
     io.rafty.vertx.cluster, io.rafty.vertx.ops, io.rafty.vertx.testkit;
-  exports io.rafty.vertx.internal.node.commands to io.rafty.vertx;
-  exports io.rafty.vertx.internal.node.events to io.rafty.vertx;
   exports io.rafty.vertx.internal.node.limits to io.rafty.vertx;
   exports io.rafty.vertx.internal.node.loop to io.rafty.vertx.shared, io.rafty.vertx.cluster, io.rafty.vertx.ops,
     io.rafty.vertx.testkit;
   exports io.rafty.vertx.internal.node.machine to io.rafty.vertx;
   exports io.rafty.vertx.internal.node.repair to io.rafty.vertx.cluster;
+  exports io.rafty.vertx.internal.node.snapshots to io.rafty.vertx;
   exports io.rafty.vertx.internal.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops;
-  exports io.rafty.vertx.internal.protocol to io.rafty.vertx;
-  exports io.rafty.vertx.internal.protocol.raft to io.rafty.vertx, io.rafty.vertx.cluster, io.rafty.vertx.ops,
-    io.rafty.vertx.testkit;
+  exports io.rafty.vertx.internal.protocol.raft to io.rafty.vertx.cluster, io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.internal.server to io.rafty.vertx.cluster, io.rafty.vertx.ops;
-  exports io.rafty.vertx.internal.session to io.rafty.vertx, io.rafty.vertx.ops;
+  exports io.rafty.vertx.internal.session to io.rafty.vertx.ops;
   exports io.rafty.vertx.internal.spi to io.rafty.vertx, io.rafty.vertx.client, io.rafty.vertx.shared,
     io.rafty.vertx.testkit;
-  exports io.rafty.vertx.internal.storage to io.rafty.vertx, io.rafty.vertx.ops;
+  exports io.rafty.vertx.internal.storage to io.rafty.vertx.ops;
   exports io.rafty.vertx.internal.storage.journal to io.rafty.vertx.ops;
   exports io.rafty.vertx.internal.storage.snapshots to io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.internal.storage.verify to io.rafty.vertx.ops;

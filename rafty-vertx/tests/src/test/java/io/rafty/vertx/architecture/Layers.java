@@ -31,8 +31,8 @@ final class Layers {
   private static final String WEB = "io.vertx.ext.web.. ";
   private static final String HEADERS = "io.netty..(HttpHeaderNames|HttpHeaderValues|AsciiString) ";
   private static final String PARTS = ".internal.node.. .log.* .internal.storage.StorageLocation "
-    + ".internal.storage.verify.* .http.* .internal.transport.security.* "
-    + ".internal.transport.wire.GroupName .internal.server.* " + WEB;
+    + ".internal.storage.verify.* .http.* .internal.transport.security.* .internal.transport.wire.GroupName "
+    + ".internal.server.* " + WEB;
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .internal.node.Env .log.InMemory* "
     + ".internal.options.* .http.(PeerAddress|NameResolver) .internal.transport.wire.GroupName "
     + ".cluster.internal.group.* ";
@@ -90,10 +90,12 @@ final class Layers {
       BASE + PARTS + HEADERS + ".internal.transport.link.PeerLimits .internal.groups.ServerHealthConditions"),
     new Row(".service.*", BASE + WEB + ".service.. .http.* .internal.node.(Env|RunningHandler) " + EVENT_STREAMS
       + ".internal.transport.exchange.BodyMemory com.fasterxml.jackson.core.*"),
-    new Row(".service.internal.loop.*",
-      API + VERTX + "java.util.. .internal.node.. .internal.protocol.. .internal.session.* .internal.health.*"),
+    new Row(".service.internal.loop.*", API + VERTX + "java.util.. .internal.health.* "
+      + ".internal.node.(BulkWork|Env|LogLines|NodeContext) .internal.node.limits.(StateQuota|VoterQuotas) "
+      + ".internal.node.snapshots.SnapshotPolicy "
+      + ".internal.node.machine.(MachineHost|ParticipatingStateMachine|StateMachineParticipant|UpgradeSurvey)"),
     new Row(".service.internal.state.*", JDK + VERTX + ".service.internal.json.* .CommandFailedException "
-      + ".internal.memory.ObjectSizes .internal.util.Failures com.fasterxml.jackson.core.."),
+      + ".internal.memory.ObjectSizes .internal.util.(Failures|Invariant) com.fasterxml.jackson.core.."),
     new Row(".service.internal.json.*", JDK + VERTX + ".Printable .internal.memory.ObjectSizes "
       + ".internal.util.ExceptionSafeCalls com.fasterxml.jackson.core.."),
     new Row(".service.internal.dump.*",
@@ -156,8 +158,6 @@ final class Layers {
     new Row(".http.RouteService", ".internal.node.admission.QueuedAnswer"),
     // a route that has sent a command must not respond that nothing was changed
     new Row(".service.(ServiceNode|ServiceCall|HttpResponseWriter)", ".internal.transport.exchange.RouteCommands"),
-    // these classes check the order of transactions
-    new Row(".service.UncommittedState .service.internal.state.StorePhase", ".internal.protocol.raft.Invariant"),
     // the only class that asks the JVM about its garbage collections
     new Row(".internal.memory.JvmHeapMeter", "java.lang.management.*"),
     // the routes of a service may have their own error bodies
