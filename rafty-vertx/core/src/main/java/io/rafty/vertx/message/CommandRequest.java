@@ -33,8 +33,8 @@ public record CommandRequest(String clusterId, Kind kind, Buffer body, int hops)
      */
     CHANGE,
     /**
-     * Return the state of this server, in the JSON of {@link RaftNode#inspect}; with a {@code body}, only what the
-     * leader needs to compare the replicas. Never forwarded.
+     * Return the state of this server, in the JSON of {@link RaftNode#inspect}; with a {@code body}, the answer to
+     * another question between servers, such as the comparison of replicas. Never forwarded.
      */
     INSPECT
   }

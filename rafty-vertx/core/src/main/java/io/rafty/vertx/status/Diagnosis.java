@@ -3,6 +3,7 @@ package io.rafty.vertx.status;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.node.loop.LocalNode;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -11,6 +12,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
@@ -27,27 +29,27 @@ public final class Diagnosis {
    */
   private static final int ROUNDS_DURING_HANDOVER = 5;
 
-  private final Verdict verdict;
+  private final ClusterAssessment assessment;
   private final ClusterStatusText wording;
   private final ClusterStatus status;
 
-  private Diagnosis(Verdict verdict) {
-    Survey survey = verdict.survey();
-    this.verdict = verdict;
-    this.wording = new ClusterStatusText(verdict);
-    this.status = new ClusterStatus(survey.own().id(), verdict.health(), wording.headline(), wording.next(),
-      verdict.health() == ClusterStatus.Health.UNKNOWN ? OptionalInt.empty() : OptionalInt.of(verdict.margin()),
-      survey.members().stream().map(member -> server(verdict, member)).toList(),
-      verdict.works() ? ZoneOutageCheck.describe(survey.configuration(), verdict::counts) : "");
+  private Diagnosis(ClusterAssessment assessment) {
+    Survey survey = assessment.survey();
+    this.assessment = assessment;
+    this.wording = new ClusterStatusText(assessment);
+    this.status = new ClusterStatus(survey.own().id(), assessment.health(), wording.headline(), wording.next(),
+      assessment.health() == ClusterStatus.Health.UNKNOWN ? OptionalInt.empty() : OptionalInt.of(assessment.margin()),
+      survey.members().stream().map(member -> server(assessment, member)).toList(),
+      assessment.works() ? ZoneOutageCheck.describe(survey.configuration(), assessment::counts) : "");
   }
 
-  private static ServerStatus server(Verdict verdict, Member member) {
-    Survey survey = verdict.survey();
+  private static ServerStatus server(ClusterAssessment assessment, Member member) {
+    Survey survey = assessment.survey();
     String id = member.id();
-    ServerStatusText words = new ServerStatusText(survey, id);
+    ServerStatusText words = new ServerStatusText(survey, id, assessment.advice(id));
     return new ServerStatus(member, survey.leader().filter(leader -> leader.id().equals(id)).isPresent(),
-      survey.condition(id), words.summary(), survey.shownDetail(id), words.step(verdict.advice(id)),
-      survey.report(id).map(Report::json));
+      survey.condition(id), words.summary(), survey.shownDetail(id), assessment.advice(id).text(),
+      Optional.of(survey.report(id)).filter(report -> !report.id().isEmpty()).map(MemberReport::json));
   }
 
   /**
@@ -66,7 +68,7 @@ public final class Diagnosis {
     own.configuration().everybody().forEach(member -> answers.computeIfAbsent(member.id(), node::inspect));
     return Future.join(List.copyOf(answers.values())).otherwiseEmpty().compose(all -> {
       Diagnosis found = of(own, answers);
-      return roundsLeft > 0 && found.verdict.isChangingLeader() && answers.values().stream().allMatch(Future::succeeded)
+      return roundsLeft > 0 && found.isChangingLeader() && answers.values().stream().allMatch(Future::succeeded)
         && node instanceof LocalNode local
         ? local.afterHeartbeat().transform(paused -> of(node, roundsLeft - 1)) : Future.succeededFuture(found);
     });
@@ -79,7 +81,7 @@ public final class Diagnosis {
    * @param answers the results of {@link RaftNode#inspect} by member id, including that of the node itself
    */
   public static Diagnosis of(NodeState own, Map<String, ? extends AsyncResult<JsonObject>> answers) {
-    return new Diagnosis(new Verdict(new Survey(own, answers)));
+    return new Diagnosis(new ClusterAssessment(new Survey(own, answers)));
   }
 
   /** The health, the fault tolerance, and the human-readable texts. */
@@ -92,12 +94,12 @@ public final class Diagnosis {
    * must look at. Never use it for a probe that restarts or removes servers: the condition may affect all of them.
    */
   public boolean needsAttention() {
-    return verdict.needsAttention();
+    return assessment.needsAttention();
   }
 
   /** True if nothing needs attention, all servers have caught up, and no change of members is in progress. */
   public boolean isSettled() {
-    return verdict.isSettled();
+    return assessment.isSettled();
   }
 
   /**
@@ -105,7 +107,7 @@ public final class Diagnosis {
    * collect them again before you raise an alarm.
    */
   public boolean isChangingLeader() {
-    return verdict.isChangingLeader();
+    return assessment.isChangingLeader();
   }
 
   /**
@@ -115,16 +117,15 @@ public final class Diagnosis {
    */
   public JsonObject toJson() {
     JsonObject json = status.toJson().put("attention", needsAttention()).put("settled", isSettled())
-      .put("steady", verdict.isSteady())
-      .put("situation", verdict.outcome().situation().name().toLowerCase(Locale.ROOT).replace('_', '-'))
-      .put("action", verdict.action()).put("title", wording.title());
-    verdict.outcome().advised().ifPresent(id -> json.put("about", id));
+      .put("steady", assessment.isSteady())
+      .put("situation", assessment.outcome().situation().name().toLowerCase(Locale.ROOT).replace('_', '-'))
+      .put("action", assessment.action()).put("title", wording.title());
+    assessment.outcome().advised().ifPresent(id -> json.put("about", id));
     for (int i = 0; i < status.servers().size(); i++) {
       String id = status.servers().get(i).member().id();
-      ServerStatusText words = new ServerStatusText(verdict.survey(), id);
-      json.getJsonArray("servers").getJsonObject(i).put("action", verdict.advice(id).action).put("findings",
-        new JsonArray(verdict.survey().findings(id).stream().map(words::described).map(ServerHealthFinding::toJson)
-          .toList()));
+      ServerStatusText words = new ServerStatusText(assessment.survey(), id, assessment.advice(id));
+      json.getJsonArray("servers").getJsonObject(i).put("action", assessment.advice(id).action())
+        .put("findings", new JsonArray(assessment.survey().findings(id).stream().map(words::toJson).toList()));
     }
     return json;
   }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.status;
 
+import io.rafty.vertx.internal.health.ReportedCondition;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.memory.StateQuotaSizes;
 import java.util.List;
@@ -33,7 +34,7 @@ enum LongPhase {
   }
 
   /** The finding that says why a server makes no progress. */
-  static Optional<ServerHealthFinding> stall(Survey survey, String id) {
+  static Optional<ReportedCondition> stall(Survey survey, String id) {
     return survey.findings(id).stream().filter(finding -> STALLS.stream().anyMatch(finding::is)).findFirst();
   }
 
@@ -46,7 +47,7 @@ enum LongPhase {
       case RECEIVING -> {
         Optional<String> own = survey.reported(id, HealthConditionKind.RECEIVING_SNAPSHOT);
         // a witness also gets copies that it does not wait for, and a receiver may not have seen a chunk yet
-        boolean waits = own.isPresent() || (!survey.isWitness(id) && survey.running(id).isPresent());
+        boolean waits = own.isPresent() || (!survey.isWitness(id) && survey.runs(id));
         yield waits ? sentByLeader(survey, id).or(() -> own) : Optional.empty();
       }
       case REPLAYING -> survey.reported(id, HealthConditionKind.REPLAYING_LOG);
@@ -56,7 +57,7 @@ enum LongPhase {
 
   /** Only the leader knows the size of the snapshot that it sends. */
   private static Optional<String> sentByLeader(Survey survey, String id) {
-    return survey.leader().stream().flatMap(leader -> leader.member().vitals().transfers().orElse(List.of()).stream())
+    return survey.leader().stream().flatMap(leader -> leader.transfers().stream())
       .filter(sent -> sent.peer().equals(id)).findFirst().map(sent -> "receiving the leader's snapshot: "
         + StateQuotaSizes.mebibytes(sent.bytes()) + " of " + StateQuotaSizes.mebibytes(sent.ofBytes()));
   }

@@ -4,9 +4,11 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.health.MemberReport.Rival;
 import io.rafty.vertx.internal.health.MemberReport.Sighting;
 import io.rafty.vertx.internal.health.ReplicaComparison;
+import io.rafty.vertx.internal.health.ReportedCondition;
 import io.rafty.vertx.internal.health.StateFingerprint;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.health.conditions.MissingReportCause;
@@ -16,7 +18,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,11 +30,11 @@ import java.util.stream.Stream;
 final class Survey {
 
   private final NodeState own;
-  private final Map<String, Report> reports = new TreeMap<>();
+  private final Map<String, MemberReport> reports = new TreeMap<>();
   private final Map<String, String> errors = new TreeMap<>();
   private final Map<String, MissingReportCause.Cause> missing = new TreeMap<>();
-  private final Map<String, List<ServerHealthFinding>> findings = new TreeMap<>();
-  private final Optional<Report> leader;
+  private final Map<String, List<ReportedCondition>> findings = new TreeMap<>();
+  private final Optional<MemberReport> leader;
   private final Configuration configuration;
   private final ReplicaComparison comparison;
   private final SortedMap<String, Long> diverged;
@@ -43,25 +44,27 @@ final class Survey {
     answers.forEach((id, answer) -> {
       if (answer.failed()) {
         errors.put(id, String.valueOf(answer.cause().getMessage()));
-        MissingReportCause.Cause cause = MissingReportCause.causeOf(answer.cause());
-        missing.put(id, cause != MissingReportCause.Cause.UNKNOWN
-          ? cause : LegacyReportParser.cause(id, detail(id)));
+        missing.put(id, MissingReportCause.causeOf(answer.cause()));
       } else {
-        Report.read(answer.result()).filter(report -> id.equals(report.id())).ifPresentOrElse(
-          report -> reports.put(id, report),
-          () -> errors.put(id, "the response is not a report of server '" + id + "'"));
+        // one broken server must not hide the others
+        Optional.ofNullable(answer.result()).map(MemberReport::read)
+          .filter(report -> report.isComplete() && id.equals(report.id())).ifPresentOrElse(
+            report -> reports.put(id, report),
+            () -> errors.put(id, "the response is not a report of server '" + id + "'"));
       }
     });
-    this.leader = reports.values().stream().filter(report -> report.leads() && !deposed(report))
-      .max(Comparator.comparingLong(Report::term));
-    this.configuration = leader.map(Report::configuration).orElse(own.configuration());
+    this.leader = reports.values().stream().filter(report -> report.isLeader() && !deposed(report))
+      .max(Comparator.comparingLong(MemberReport::term));
+    this.configuration = leader.flatMap(MemberReport::configuration).orElse(own.configuration());
     Map<String, StateFingerprint> fingerprints = new TreeMap<>();
     // a stopped server is known to be the one that differs, even if the majority that showed it does not respond now
-    reports.forEach((id, report) -> report.machine().fingerprint().filter(any -> outvotedAt(id).isEmpty())
+    reports.forEach((id, report) -> report.fingerprint().filter(any -> !report.has(HealthConditionKind.OUTVOTED))
       .ifPresent(found -> fingerprints.put(id, found)));
     this.comparison = ReplicaComparison.of(fingerprints, configuration);
     this.diverged = comparison.diverged();
-    reports.keySet().forEach(id -> outvotedAt(id).ifPresent(index -> diverged.put(id, index)));
+    reports.forEach((id, report) -> report.conditions(HealthConditionKind.OUTVOTED).map(ReportedCondition::subject)
+      .filter(index -> index.matches("\\d{1,18}")).findFirst()
+      .ifPresent(index -> diverged.put(id, Long.valueOf(index))));
     members().forEach(member -> findings.put(member.id(), find(member.id())));
   }
 
@@ -72,53 +75,44 @@ final class Survey {
   }
 
   /** The conditions of a server, and those that follow from the reports. */
-  List<ServerHealthFinding> findings(String id) {
+  List<ReportedCondition> findings(String id) {
     return findings.getOrDefault(id, List.of());
   }
 
-  private List<ServerHealthFinding> find(String id) {
+  private List<ReportedCondition> find(String id) {
     // every server reports who has diverged
-    List<ServerHealthFinding> all = new ArrayList<>(report(id).stream().flatMap(Report::conditions)
+    List<ReportedCondition> all = new ArrayList<>(report(id).conditions().stream()
       .filter(each -> !each.is(HealthConditionKind.DIVERGED) || each.subject().equals(id))
       .filter(each -> !each.is(HealthConditionKind.CATCH_UP_STALLED) || awaitedSnapshot(id).isEmpty()).toList());
-    Map<HealthConditionKind, Boolean> derived = new EnumMap<>(HealthConditionKind.class);
-    derived.put(HealthConditionKind.STOPPED, down(id));
-    derived.put(HealthConditionKind.DISK_FULL, down(id) && outOfSpace(id));
-    derived.put(HealthConditionKind.NO_REPORT, silent(id));
-    derived.put(HealthConditionKind.FOLDER_LOST, folderLost(id));
-    derived.put(HealthConditionKind.DISK_LOW, running(id).filter(Report::diskLow).isPresent());
-    derived.put(HealthConditionKind.DISK_STALLED, running(id).filter(Report::diskStalled).isPresent());
-    derived.put(HealthConditionKind.STATE_MACHINE_FAILED, machineFailed(id));
-    derived.put(HealthConditionKind.DIVERGED, diverged.containsKey(id));
-    derived.forEach((kind, holds) -> {
-      if (holds && all.stream().noneMatch(each -> each.is(kind))) {
-        all.add(ServerHealthFinding.of(kind, "", ""));
-      }
-    });
+    if (!runs(id) && !has(id, HealthConditionKind.STOPPED)) {
+      all.add(ReportedCondition.derived(down(id) ? HealthConditionKind.STOPPED : HealthConditionKind.NO_REPORT, ""));
+    }
+    if (diverged.containsKey(id) && all.stream().noneMatch(each -> each.is(HealthConditionKind.DIVERGED))) {
+      all.add(ReportedCondition.derived(HealthConditionKind.DIVERGED, ""));
+    }
     repairCauses(id).filter(cause -> reports.keySet().stream()
         .anyMatch(other -> !other.equals(id) && repairCauses(other).anyMatch(cause::equals)))
-      .forEach(cause -> all.add(ServerHealthFinding.of(HealthConditionKind.REPAIRED_REPEATEDLY, cause, "")));
+      .forEach(cause -> all.add(ReportedCondition.derived(HealthConditionKind.REPAIRED_REPEATEDLY, cause)));
     return all;
   }
 
   private Stream<String> repairCauses(String id) {
-    return report(id).stream().flatMap(Report::conditions).filter(each -> each.is(HealthConditionKind.REPAIRED))
-      .map(ServerHealthFinding::subject).filter(cause -> !cause.equals(HealthConditionKind.BY_OPERATOR));
+    return report(id).conditions(HealthConditionKind.REPAIRED).map(ReportedCondition::subject)
+      .filter(cause -> !cause.equals(HealthConditionKind.BY_OPERATOR));
   }
 
-  Optional<Report> report(String id) {
-    return Optional.ofNullable(reports.get(id));
+  /** The report of a server, which has no fields if the server has sent none. */
+  MemberReport report(String id) {
+    return reports.getOrDefault(id, MemberReport.NONE);
+  }
+
+  /** True if the server reports a condition of this kind. */
+  boolean has(String id, HealthConditionKind kind) {
+    return report(id).has(kind);
   }
 
   boolean hasAgreeingMajority() {
     return comparison.hasMajority() || comparison.diverged().isEmpty();
-  }
-
-  /** The entry at which a server has stopped serving, because a majority had another state. */
-  Optional<Long> outvotedAt(String id) {
-    return running(id).stream().flatMap(Report::conditions)
-      .filter(each -> each.is(HealthConditionKind.OUTVOTED) && each.subject().matches("\\d{1,18}"))
-      .map(each -> Long.valueOf(each.subject())).findFirst();
   }
 
   boolean anyForeign() {
@@ -130,16 +124,16 @@ final class Survey {
     return diverged;
   }
 
-  private boolean deposed(Report claimant) {
-    return reports.values().stream()
-      .anyMatch(other -> other.term() > claimant.term() && claimant.configuration().isVoter(other.id()));
+  private boolean deposed(MemberReport claimant) {
+    return reports.values().stream().anyMatch(other ->
+      other.term() > claimant.term() && claimant.configuration().orElseThrow().isVoter(other.id()));
   }
 
   NodeState own() {
     return own;
   }
 
-  Optional<Report> leader() {
+  Optional<MemberReport> leader() {
     return leader;
   }
 
@@ -148,65 +142,42 @@ final class Survey {
     return configuration;
   }
 
-  /** The report of a member whose node runs. */
-  Optional<Report> running(String id) {
-    return Optional.ofNullable(reports.get(id)).filter(Report::running);
+  boolean runs(String id) {
+    return report(id).isRunning();
   }
 
   /** True if the server is known to be able to store entries. */
   boolean stores(String id) {
-    return running(id).filter(report -> !report.diskStalled() && !report.folderLost()).isPresent() && !removed(id)
-      && !lags(id);
+    return runs(id) && !has(id, HealthConditionKind.DISK_STALLED) && !has(id, HealthConditionKind.FOLDER_LOST)
+      && !removed(id) && !lags(id);
   }
 
   /** True if the server votes, but might not return after a restart. */
   boolean fragile(String id) {
-    return findings(id).stream().anyMatch(ServerHealthFinding::reducesFaultTolerance);
-  }
-
-  boolean damaged(String id) {
-    return reported(id, HealthConditionKind.DAMAGED).isPresent();
+    return findings(id).stream().anyMatch(ReportedCondition::reducesFaultTolerance);
   }
 
   /** True if the vote of the server would commit nothing until it has caught up. */
   boolean lags(String id) {
-    return leader.filter(report -> report.seesLagging(id)).isPresent();
+    return leader.filter(report -> report.lagging().contains(id)).isPresent();
   }
 
   boolean setBack(String id) {
-    return leader.filter(report -> report.seesSetBack(id)).isPresent();
-  }
-
-  boolean folderLost(String id) {
-    return running(id).filter(Report::folderLost).isPresent();
-  }
-
-  /** True if the server works only for as long as its connections stay open. */
-  boolean certificateExpired(String id) {
-    return reported(id, HealthConditionKind.CERTIFICATE_EXPIRED).isPresent();
-  }
-
-  boolean certificateExpiring(String id) {
-    return reported(id, HealthConditionKind.CERTIFICATE_EXPIRING).isPresent();
-  }
-
-  boolean machineFailed(String id) {
-    return running(id).filter(report -> report.failedAt() > 0).isPresent();
+    return leader.filter(report -> report.setBack().contains(id)).isPresent();
   }
 
   /** True if the state machine of a follower could not take over soon. */
   boolean appliesLate(String id) {
-    return leader.filter(report -> !report.id().equals(id)).isPresent()
-      && running(id).filter(report -> !report.caughtUp()).isPresent();
+    return leader.filter(report -> !report.id().equals(id)).isPresent() && runs(id) && !report(id).isCaughtUp();
   }
 
   boolean heard(String id) {
-    return leader.filter(report -> report.id().equals(id) || report.hears().contains(id)).isPresent();
+    return leader.filter(report -> report.id().equals(id) || report.liveFollowers().contains(id)).isPresent();
   }
 
   /** True if nothing is known about the server. Silence is no proof that it is down. */
   boolean silent(String id) {
-    return running(id).isEmpty() && !down(id);
+    return !runs(id) && !down(id);
   }
 
   /** True if the leader has added the server, and the asking server has not learned that yet. */
@@ -215,20 +186,13 @@ final class Survey {
       && !errors.containsKey(id);
   }
 
-  /** True if the leader has neither heard from a server nor lost it, as right after its election. */
-  boolean isAwaitedByLeader(String id) {
-    return !heard(id) && leader.filter(report -> report.conditions()
-      .noneMatch(each -> each.is(HealthConditionKind.FOLLOWER_LOST) && each.subject().equals(id))).isPresent();
-  }
-
   boolean down(String id) {
-    return reports.containsKey(id) ? !reports.get(id).running()
-      : missing.get(id) == MissingReportCause.Cause.DOWN;
+    return reports.containsKey(id) ? !runs(id) : missing.get(id) == MissingReportCause.Cause.DOWN;
   }
 
   /** True if the server is {@link #down} only because it is still reading its data. */
   boolean starting(String id) {
-    return down(id) && reported(id, HealthConditionKind.STARTING).isPresent();
+    return down(id) && has(id, HealthConditionKind.STARTING);
   }
 
   /** True if the server is in a {@link LongPhase}, and makes progress. */
@@ -238,10 +202,9 @@ final class Survey {
 
   /** The progress of the snapshot that the leader is taking for a running server; empty if that work hangs. */
   Optional<String> awaitedSnapshot(String id) {
-    return leader.filter(report -> running(id).isPresent()
-        && reported(report.id(), HealthConditionKind.CALL_OVERDUE).isEmpty()).stream().flatMap(Report::conditions)
-      .filter(each -> each.is(HealthConditionKind.TAKING_SNAPSHOT) && each.subject().equals(id))
-      .map(ServerHealthFinding::detail).findFirst();
+    return leader.filter(report -> runs(id) && !report.has(HealthConditionKind.CALL_OVERDUE)).stream()
+      .flatMap(report -> report.conditions(HealthConditionKind.TAKING_SNAPSHOT))
+      .filter(each -> each.subject().equals(id)).map(ReportedCondition::detail).findFirst();
   }
 
   boolean isWitness(String id) {
@@ -250,13 +213,13 @@ final class Survey {
 
   /** True if the asking server follows a leader, but has not received the current members from that leader yet. */
   boolean lacksMembers() {
-    return leader.isEmpty() && reported(own.id(), HealthConditionKind.REFUSED_AS_MEMBER).isEmpty()
+    return leader.isEmpty() && !has(own.id(), HealthConditionKind.REFUSED_AS_MEMBER)
       && own.leaderId().filter(id -> !id.equals(own.id()))
         .filter(id -> configuration.member(id).isEmpty() || configuration.member(own.id()).isEmpty()).isPresent();
   }
 
   boolean removed(String id) {
-    return reported(id, HealthConditionKind.REFUSED_AS_MEMBER).isPresent() || configuration.member(id).isEmpty()
+    return has(id, HealthConditionKind.REFUSED_AS_MEMBER) || configuration.member(id).isEmpty()
       && !(lacksMembers() && LongPhase.of(this, id).isPresent())
       && (own.configuration().member(id).isPresent()
         || own.configuration().removed().stream().anyMatch(server -> server.name().equals(id)));
@@ -264,14 +227,13 @@ final class Survey {
 
   /** The detail of a condition that a server reports. */
   Optional<String> reported(String id, HealthConditionKind kind) {
-    return report(id).stream().flatMap(Report::conditions).filter(each -> each.is(kind))
-      .map(ServerHealthFinding::detail)
-      .findFirst();
+    return report(id).conditions(kind).map(ReportedCondition::detail).findFirst();
   }
 
   /** Another cluster that a member has met, if possible one with a leader. */
   Optional<Rival> rival() {
-    return reports.values().stream().flatMap(Report::rivals).max(Comparator.comparing(Rival::led));
+    return reports.values().stream().flatMap(report -> report.otherClusters().stream())
+      .max(Comparator.comparing(Rival::led));
   }
 
   String detail(String id) {
@@ -285,23 +247,22 @@ final class Survey {
       // its rejection only says that it belongs to no cluster
       return "";
     }
-    Stream<String> failingPeers = running(id).filter(report -> !report.leader().isEmpty()).stream()
-      .flatMap(Report::conditions).filter(each -> each.is(HealthConditionKind.PEER_FAILING))
-      .map(ServerHealthFinding::detail);
+    Stream<String> failingPeers = report(id).conditions(HealthConditionKind.PEER_FAILING)
+      .filter(any -> !report(id).leader().isEmpty()).map(ReportedCondition::detail);
     return Stream.concat(Stream.of(detail(id)), failingPeers).filter(part -> !part.isEmpty())
       .collect(Collectors.joining("; "));
   }
 
   /** The constant that describes the member best. */
   Condition condition(String id) {
-    return running(id).map(this::condition).orElseGet(() -> absence(id));
+    return runs(id) ? condition(report(id)) : absence(id);
   }
 
   private Condition absence(String id) {
     if (starting(id)) {
       return Condition.BEHIND;
     } else if (down(id)) {
-      return outOfSpace(id) || lastSeenLow(id) ? Condition.DISK_FULL : Condition.DOWN;
+      return has(id, HealthConditionKind.DISK_FULL) || lastSeenLow(id) ? Condition.DISK_FULL : Condition.DOWN;
     } else if (foreign(id)) {
       return Condition.FOREIGN;
     } else if (empty(id)) {
@@ -321,29 +282,25 @@ final class Survey {
 
   private boolean lastSeenLow(String id) {
     return reports.values().stream().flatMap(report -> report.sightingOf(id).stream())
-      .min(Comparator.comparingLong(Sighting::ago)).filter(seen -> Report.nearlyFull(seen.freeBytes(), 0)).isPresent();
+      .min(Comparator.comparingLong(Sighting::ago)).filter(Sighting::isNearlyFull).isPresent();
   }
 
-  boolean outOfSpace(String id) {
-    return reported(id, HealthConditionKind.DISK_FULL).isPresent() || LegacyReportParser.namesFullDisk(detail(id));
-  }
-
-  private Condition condition(Report report) {
+  private Condition condition(MemberReport report) {
     String id = report.id();
     if (removed(id)) {
       return Condition.REMOVED;
-    } else if (report.diskStalled() || report.folderLost()) {
+    } else if (report.has(HealthConditionKind.DISK_STALLED) || report.has(HealthConditionKind.FOLDER_LOST)) {
       return Condition.DISK_STALLED;
-    } else if (report.failedAt() > 0) {
+    } else if (report.has(HealthConditionKind.STATE_MACHINE_FAILED)) {
       return Condition.MACHINE_FAILED;
     } else if (diverged.containsKey(id)) {
       return Condition.DIVERGED;
-    } else if (report.diskLow()) {
+    } else if (report.has(HealthConditionKind.DISK_LOW)) {
       return Condition.DISK_LOW;
-    } else if (!report.snapshotTrouble().isEmpty()) {
+    } else if (report.has(HealthConditionKind.SNAPSHOTS_FAILING)) {
       return Condition.SNAPSHOTS_FAILING;
     } else if (!configuration.isVoter(id)) {
-      return report.caughtUp() && heard(id) ? Condition.STANDBY : Condition.JOINING;
+      return report.isCaughtUp() && heard(id) ? Condition.STANDBY : Condition.JOINING;
     } else if (leader.isEmpty()) {
       return Condition.LEADERLESS;
     } else if (!heard(id)) {
@@ -351,7 +308,7 @@ final class Survey {
     } else if (configuration.members().stream().noneMatch(member -> member.id().equals(id))) {
       return Condition.LEAVING;
     }
-    return report.caughtUp() && !lags(id) ? Condition.WELL : Condition.BEHIND;
+    return report.isCaughtUp() && !lags(id) ? Condition.WELL : Condition.BEHIND;
   }
 
   /** True if the group was bootstrapped without this member, and no leader has admitted it since. It cannot vote. */
@@ -366,7 +323,7 @@ final class Survey {
 
   /** Damage is not a condition of its own, and is shown beside the milder conditions. */
   boolean showsDamage(String id) {
-    return damaged(id)
+    return has(id, HealthConditionKind.DAMAGED)
       && List.of(Condition.WELL, Condition.STANDBY, Condition.SNAPSHOTS_FAILING).contains(condition(id));
   }
 

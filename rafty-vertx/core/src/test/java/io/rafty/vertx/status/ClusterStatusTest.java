@@ -9,6 +9,8 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.internal.health.conditions.MissingReportCause;
+import io.rafty.vertx.internal.health.conditions.MissingReportCause.Cause;
 import io.rafty.vertx.status.ClusterStatus.Health;
 import io.rafty.vertx.status.ServerStatus.Condition;
 import io.vertx.core.Future;
@@ -57,7 +59,7 @@ class ClusterStatusTest {
   }
 
   private void kill(String... ids) {
-    Stream.of(ids).forEach(id -> answers.put(id, Future.failedFuture("Connection refused")));
+    Stream.of(ids).forEach(id -> answers.put(id, Future.failedFuture(new MissingReportCause(Cause.DOWN))));
   }
 
   private ClusterStatus says(String headline) {
@@ -189,6 +191,15 @@ class ClusterStatusTest {
     assertTrue(says("Works; the next loss stops it").next().startsWith("Free up space on the disk of c"));
     report("a").put("lastSeen", JsonObject.of("c", JsonObject.of("freeBytes", 1L << 40, "ago", 2000)));
     assertTrue(says("Works; the next loss stops it").next().startsWith("Start c."));
+  }
+
+  @Test
+  void theTextOfAFailureOrANoteDecidesNothing() {
+    cluster("abc");
+    answers.put("b", Future.failedFuture("proxy: Connection refused; this server belongs to cluster ''"));
+    report("c").getJsonObject("state").put("running", false).put("note", "failed: No space left in the room");
+    assertEquals(List.of(Condition.WELL, Condition.UNREACHABLE, Condition.DOWN),
+      ClusterStatus.of(state("a"), answers).servers().stream().map(ServerStatus::condition).toList());
   }
 
   private void certificate(String id, String state) {

@@ -6,7 +6,6 @@ import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.internal.health.MemberReport;
-import io.rafty.vertx.internal.health.MemberReport.DiskSpace;
 import io.rafty.vertx.status.ClusterStatus;
 import io.rafty.vertx.status.Diagnosis;
 import java.util.List;
@@ -79,14 +78,14 @@ final class PolledMeters {
     meters.gauge("rafty.attention", "",
       "1 if the cluster is not known to work, or a server is missing or has a condition that needs attention",
       () -> values().attention());
-    ofDisk(meters, "rafty.log.size", "Size of the files of the log", DiskSpace::logBytes);
-    ofDisk(meters, "rafty.snapshot.size", "Size of all snapshot files of the node", DiskSpace::snapshotBytes);
-    ofDisk(meters, "rafty.disk.free", "Free space on the disk of the log", DiskSpace::freeBytes);
+    ofDisk(meters, "rafty.log.size", "Size of the files of the log", MemberReport::logBytes);
+    ofDisk(meters, "rafty.snapshot.size", "Size of all snapshot files of the node", MemberReport::snapshotBytes);
+    ofDisk(meters, "rafty.disk.free", "Free space on the disk of the log", MemberReport::freeBytes);
   }
 
-  private void ofDisk(MeterSet meters, String name, String description, Function<DiskSpace, Optional<Long>> field) {
+  private void ofDisk(MeterSet meters, String name, String description, Function<MemberReport, Optional<Long>> field) {
     meters.gauge(name, "bytes", description,
-      () -> values().report().storage().disk().flatMap(field).map(Long::doubleValue).orElse(Double.NaN));
+      () -> field.apply(values().report()).map(Long::doubleValue).orElse(Double.NaN));
   }
 
   void turned(NodeVitals vitals) {

@@ -8,6 +8,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.internal.health.conditions.MissingReportCause;
 import io.rafty.vertx.status.Diagnosis;
 import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.vertx.core.Future;
@@ -64,7 +65,8 @@ class StartingStatusTest {
   /** A leader that takes c for down, because it has not reconnected to c yet. */
   private String leaderWithoutC() {
     return server(member("a").toJson(), Diagnosis.of(member("a"), Map.of("a", report(member("a")),
-      "b", report(member("b")), "c", Future.<JsonObject>failedFuture("Connection refused"))).toJson());
+      "b", report(member("b")),
+      "c", Future.<JsonObject>failedFuture(new MissingReportCause(MissingReportCause.Cause.DOWN)))).toJson());
   }
 
   private static List<String> advice(ExitCode code, String... servers) {

@@ -80,6 +80,14 @@ class InspectionTest {
   }
 
   @Test
+  void aQuestionOfALaterReleaseIsRejected() {
+    CommandRequest request = new CommandRequest(leader.state().configuration().clusterId(),
+      CommandRequest.Kind.INSPECT, Buffer.buffer("{\"later\":1}"), 0);
+    Future<Buffer> answer = cluster.await(leader.node().endpoint().command(request)).toFuture();
+    assertEquals(Reason.MALFORMED, ((RejectedException) answer.cause()).reason());
+  }
+
+  @Test
   void theLastEntriesAreReportedWithoutTheirData() {
     for (int i = 0; i < 20; i++) {
       cluster.await(cluster.request(leader.id(), "secret" + i));

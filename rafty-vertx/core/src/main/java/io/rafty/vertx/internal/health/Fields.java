@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Reads and writes optional fields. A field of the wrong type is read as absent, so no method throws. */
+/** Reads optional fields. A field of the wrong type is read as absent, so no method throws. */
 final class Fields {
 
   private Fields() {
@@ -31,8 +31,8 @@ final class Fields {
     return value(json, key, String.class);
   }
 
-  static Optional<Boolean> flag(JsonObject json, String key) {
-    return value(json, key, Boolean.class);
+  static boolean isTrue(JsonObject json, String key) {
+    return value(json, key, Boolean.class).orElse(false);
   }
 
   static Optional<JsonObject> object(JsonObject json, String key) {
@@ -45,56 +45,21 @@ final class Fields {
   }
 
   /** Reads an array as a list, and skips the elements that do not have the given type. */
-  static <T> Optional<List<T>> list(JsonObject json, String key, Class<T> type) {
-    return value(json, key, JsonArray.class).map(all -> all.stream().filter(type::isInstance).map(type::cast).toList());
+  static <T> List<T> list(JsonObject json, String key, Class<T> type) {
+    return value(json, key, JsonArray.class).stream().flatMap(JsonArray::stream).filter(type::isInstance)
+      .map(type::cast).toList();
   }
 
   /** Reads an array of objects with the given reader, and skips the elements that cannot be read. */
-  static <T> Optional<List<T>> objects(JsonObject json, String key, Function<JsonObject, Optional<T>> reader) {
-    return list(json, key, JsonObject.class).map(all -> all.stream().map(reader).flatMap(Optional::stream).toList());
+  static <T> List<T> objects(JsonObject json, String key, Function<JsonObject, Optional<T>> reader) {
+    return list(json, key, JsonObject.class).stream().map(reader).flatMap(Optional::stream).toList();
   }
 
   /** Reads an object as a map with the same order, and skips the entries that cannot be read. */
-  static <T> Optional<Map<String, T>> map(JsonObject json, String key,
-                                          BiFunction<JsonObject, String, Optional<T>> reader) {
-    return object(json, key).map(all -> {
-      Map<String, T> map = new LinkedHashMap<>();
-      all.fieldNames().forEach(name -> reader.apply(all, name).ifPresent(value -> map.put(name, value)));
-      return map;
-    });
-  }
-
-  /** Like {@code JsonObject.of}, but unwraps each {@code Optional}, and leaves out its key if it is empty. */
-  static JsonObject json(Object... keysAndValues) {
-    JsonObject json = new JsonObject();
-    for (int i = 0; i < keysAndValues.length; i += 2) {
-      String key = (String) keysAndValues[i];
-      if (keysAndValues[i + 1] instanceof Optional<?> optional) {
-        optional.ifPresent(value -> json.put(key, value));
-      } else {
-        json.put(key, keysAndValues[i + 1]);
-      }
-    }
-    return json;
-  }
-
-  static Optional<Boolean> onlyIfTrue(boolean flag) {
-    return flag ? Optional.of(true) : Optional.empty();
-  }
-
-  static <T> Optional<JsonArray> toArray(Optional<List<T>> list, Function<T, Object> writer) {
-    return list.map(all -> {
-      JsonArray json = new JsonArray();
-      all.forEach(each -> json.add(writer.apply(each)));
-      return json;
-    });
-  }
-
-  static <T> Optional<JsonObject> toObject(Optional<Map<String, T>> map, Function<T, Object> writer) {
-    return map.map(all -> {
-      JsonObject json = new JsonObject();
-      all.forEach((name, value) -> json.put(name, writer.apply(value)));
-      return json;
-    });
+  static <T> Map<String, T> map(JsonObject json, String key, BiFunction<JsonObject, String, Optional<T>> reader) {
+    Map<String, T> map = new LinkedHashMap<>();
+    object(json, key).ifPresent(all ->
+      all.fieldNames().forEach(name -> reader.apply(all, name).ifPresent(value -> map.put(name, value))));
+    return map;
   }
 }

@@ -1,87 +1,59 @@
 package io.rafty.vertx.internal.health;
 
 import static io.rafty.vertx.internal.health.Fields.constant;
-import static io.rafty.vertx.internal.health.Fields.flag;
 import static io.rafty.vertx.internal.health.Fields.integer;
-import static io.rafty.vertx.internal.health.Fields.json;
+import static io.rafty.vertx.internal.health.Fields.isTrue;
 import static io.rafty.vertx.internal.health.Fields.list;
 import static io.rafty.vertx.internal.health.Fields.map;
 import static io.rafty.vertx.internal.health.Fields.number;
 import static io.rafty.vertx.internal.health.Fields.object;
 import static io.rafty.vertx.internal.health.Fields.objects;
-import static io.rafty.vertx.internal.health.Fields.onlyIfTrue;
 import static io.rafty.vertx.internal.health.Fields.text;
-import static io.rafty.vertx.internal.health.Fields.toArray;
-import static io.rafty.vertx.internal.health.Fields.toObject;
+import static io.rafty.vertx.internal.health.Fields.value;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeVitals;
-import io.rafty.vertx.NodeVitals.Follower;
-import io.rafty.vertx.NodeVitals.SnapshotTransfer;
+import io.rafty.vertx.Role;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
-import io.rafty.vertx.internal.health.conditions.HealthConditionKind.Impact;
 import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.protocol.raft.AppliedState.Cure;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * What a member says about itself. Operators read it, and other members base decisions on it.
+ * What a member says about itself: its {@link #conditions()}, and figures. Operators read it, and other members base
+ * decisions on it. {@link MemberReportBuilder} writes it.
  *
- * <p>An empty {@code Optional} means that the member has not sent the field, for example because its release is older.
- * That differs from an empty list or map. A malformed field counts as not sent, and affects no other field. The record
- * lacks the fields of later releases, so code that passes a report on must pass on the JSON that it has received.
- *
- * @param certificateExpiry a Unix time; empty without TLS
- * @param traffic the recent requests, which only the cluster page reads
- * @param page the address of the member's cluster page, if it is known
+ * <p>This class reads the JSON of any release, and never throws. A field that is absent or malformed is read as empty,
+ * false or 0, and affects no other field.
  */
-public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certificateExpiry, boolean witness,
-                           Versions versions, Features features, MemberState state, Vitals vitals,
-                           Optional<List<Condition>> conditions, Optional<JsonObject> traffic,
-                           Optional<List<Event>> events, Storage storage, Optional<String> page) {
+public final class MemberReport {
+
+  /** The format level that adds the scoped idempotency keys of users. */
+  public static final int SCOPED_KEYS = 1;
+  /** The format level that adds the mark of a failed timer. */
+  public static final int FAILED_TIMERS = 2;
+  /** The format level that adds the digests of evicted idempotency keys. */
+  public static final int KEY_DIGESTS = 3;
+  /** The format level of this release. */
+  public static final int FORMAT_LEVEL = KEY_DIGESTS;
 
   /** A report without any field. */
   public static final MemberReport NONE = read(new JsonObject());
 
+  /** A disk is nearly full with less than this, or with less than both 5% and {@link #PLENTY_BYTES}. */
+  private static final long LITTLE_BYTES = 64L << 20;
+  private static final long PLENTY_BYTES = 4L << 30;
+
   /** How many groups a server leads, and how many it has. */
   public record GroupCounts(int led, int all) {
-  }
-
-  /**
-   * The version of the library, and the versions of the state machines by name.
-   *
-   * @param reached empty if no state machine has a version
-   * @param formatLevel the library reads the formats up to this level, which is 0 in release f0f00534
-   */
-  public record Versions(Optional<String> library, Optional<Map<String, Integer>> machines,
-                         Optional<Map<String, Integer>> reached, int formatLevel) {
-
-    /** The level that adds the scoped idempotency keys of users. */
-    public static final int SCOPED_KEYS = 1;
-    /** The level that adds the mark of a failed timer. */
-    public static final int FAILED_TIMERS = 2;
-    /** The level that adds the digests of evicted idempotency keys. */
-    public static final int KEY_DIGESTS = 3;
-    /** The level of this release. */
-    public static final int FORMAT_LEVEL = KEY_DIGESTS;
-
-    /** Returns the version of a state machine, or 0 if the member reports no version for it. */
-    public int ofMachine(String name) {
-      return machines.orElse(Map.of()).getOrDefault(name, 0);
-    }
-
-    /** True if the cluster has reached a version that the member's code lacks. */
-    public boolean isBelowReached() {
-      return reached.orElse(Map.of()).entrySet().stream().anyMatch(each -> each.getValue() > ofMachine(each.getKey()));
-    }
-  }
-
-  /** The parts of a report that only a running node provides. Each part comes from a different feature. */
-  public record Features(Optional<QuotaUsage> quota, Optional<QuotaUsage> keyDigests, Services services,
-                         Machine machine, Protocol protocol) {
   }
 
   /**
@@ -91,6 +63,8 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
    */
   public record Services(Optional<QuotaUsage> backlog, Optional<Map<String, Schema>> schemas,
                          Optional<JsonObject> handlers) {
+
+    public static final Services NONE = new Services(Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /**
@@ -117,190 +91,288 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
     }
   }
 
-  /** The fingerprint of the state. The other components describe a failed state machine. */
-  public record Machine(Optional<StateFingerprint> fingerprint, Optional<Cure> cure, boolean incompatibleCode) {
-
-    public boolean needsUpgrade() {
-      return cure.equals(Optional.of(Cure.UPGRADE));
-    }
-
-    public boolean needsNewDisk() {
-      return cure.equals(Optional.of(Cure.REPLACE));
-    }
-  }
-
-  /**
-   * The protocol's details that are not part of the {@link Vitals}.
-   *
-   * @param lagging the members for which a leader has waited over an election timeout to store committed entries
-   * @param setBack the members that lack entries which they had acknowledged to this leader
-   * @param newLeader true for a leader that has committed nothing yet
-   * @param failedUpTo the last entry of the batch at which the state machine has failed
-   * @param successors the voters that could take over from this leader, the best successor first
-   * @param justStarted true if the node has run for so short a time that the leader may not have reconnected yet
-   */
-  public record Protocol(Optional<List<String>> lagging, Optional<List<String>> setBack, Optional<Boolean> newLeader,
-                         Optional<Long> failedUpTo, Optional<List<Rival>> otherClusters,
-                         Optional<List<String>> successors, Optional<Boolean> justStarted) {
-  }
-
   /** A separate cluster that was meant to be this member's cluster. {@code led} is true if it has a leader. */
   public record Rival(String address, String clusterId, boolean led) {
   }
 
-  /** The reported part of the {@link NodeVitals}. The followers count as not sent if one of them is malformed. */
-  public record Vitals(Optional<Long> failedAt, Optional<Integer> maxVoters, Optional<Boolean> caughtUp,
-                       Optional<Long> leaderCommit, Optional<Boolean> diskStalled, Optional<String> snapshotTrouble,
-                       Optional<Integer> openRequests, Optional<List<Follower>> followers,
-                       Optional<List<SnapshotTransfer>> transfers) {
+  /** The free space that another member has last reported, {@code ago} milliseconds ago. */
+  public record Sighting(long freeBytes, long ago) {
 
-    public static Vitals of(NodeVitals vitals, boolean diskStalled) {
-      return new Vitals(Optional.of(vitals.failedAt()), Optional.of(vitals.maxVoters()), Optional.of(vitals.caughtUp()),
-        Optional.of(vitals.leaderCommit()), Optional.of(diskStalled), Optional.of(vitals.snapshotTrouble()),
-        Optional.of(vitals.openRequests()), Optional.of(vitals.followers()), Optional.of(vitals.transfers()));
+    public boolean isNearlyFull() {
+      return freeBytes < LITTLE_BYTES;
     }
   }
 
-  /** A condition with its impact, so that an older release can evaluate a kind that it does not know. */
-  public record Condition(NodeCondition condition, Impact impact) {
+  private final JsonObject json;
+  private final JsonObject state;
+  private final JsonObject disk;
+  private final List<ReportedCondition> conditions;
 
-    public static Condition of(NodeCondition condition) {
-      return new Condition(condition, HealthConditionKind.impactOf(condition.kind()));
-    }
+  private MemberReport(JsonObject json) {
+    this.json = json;
+    this.state = object(json, "state").orElseGet(JsonObject::new);
+    this.disk = object(json, "disk").orElseGet(JsonObject::new);
+    this.conditions = readConditions();
   }
 
-  /** The JSON of a {@code RaftEvent}, its number since the server's start, and its age in milliseconds. */
-  public record Event(JsonObject event, long number, long ago) {
-  }
-
-  /** The member's disk, the last entries of its log, and the free space of the other members by id. */
-  public record Storage(Optional<DiskSpace> disk, Optional<List<TailEntry>> tail,
-                        Optional<Map<String, Sighting>> lastSeen) {
+  public static MemberReport read(JsonObject json) {
+    return new MemberReport(json);
   }
 
   /**
-   * The known sizes of the stored data and the disk. {@code lost} is true if the data folder was deleted or moved while
-   * the server was running.
+   * A node measures its disk only for a report, so its own list lacks the faults that the measurement shows. It also
+   * lists a failed state machine only at the end of its turn. This is the one place that turns fields into conditions.
    */
-  public record DiskSpace(Optional<Long> logBytes, Optional<Long> freeBytes, Optional<Long> totalBytes, boolean lost,
-                          Optional<Long> snapshotBytes) {
-
-    public static final DiskSpace UNKNOWN =
-      new DiskSpace(Optional.empty(), Optional.empty(), Optional.empty(), false, Optional.empty());
+  private List<ReportedCondition> readConditions() {
+    List<ReportedCondition> all = new ArrayList<>(objects(json, "conditions", ReportedCondition::read));
+    long lowBytes = Math.clamp(number(disk, "totalBytes").orElse(0L) / 20, LITTLE_BYTES, PLENTY_BYTES);
+    Map<HealthConditionKind, Boolean> measured = new EnumMap<>(Map.of(
+      HealthConditionKind.DISK_STALLED, isTrue(json, "diskStalled"),
+      HealthConditionKind.STATE_MACHINE_FAILED, failedAt() > 0,
+      HealthConditionKind.FOLDER_LOST, isTrue(disk, "lost"),
+      HealthConditionKind.DISK_LOW, freeBytes().orElse(Long.MAX_VALUE) < lowBytes));
+    measured.forEach((kind, holds) -> {
+      if (holds && isRunning() && all.stream().noneMatch(each -> each.is(kind))) {
+        all.add(ReportedCondition.derived(kind, ""));
+      }
+    });
+    return List.copyOf(all);
   }
 
-  /** A log entry without its data. The type is text, because a later release may have other types. */
-  public record TailEntry(long index, long term, String type, int bytes) {
+  /** The report as the member has sent it, including the fields of later releases. */
+  public JsonObject json() {
+    return json;
   }
 
-  /** The free space that another member has last reported, {@code ago} milliseconds ago. */
-  public record Sighting(long freeBytes, long ago) {
+  /** True if the report has all fields without which the member would seem healthier than it is. */
+  public boolean isComplete() {
+    boolean hasFollowers = value(json, "followers", JsonArray.class).filter(all -> all.size()
+      == objects(json, "followers", each -> value(each, "alive", Boolean.class)).size()).isPresent();
+    return hasFollowers && Stream.of(text(state, "id"), value(state, "running", Boolean.class), role(),
+      number(state, "term"), configuration(), number(json, "failedAt"), value(json, "caughtUp", Boolean.class),
+      value(json, "diskStalled", Boolean.class)).allMatch(Optional::isPresent);
   }
 
   /** How well the member could lead, according to its conditions. */
   public LeaderFitness fitness() {
-    return LeaderFitness.of(conditions.orElse(List.of()).stream().map(Condition::condition).toList());
+    return LeaderFitness.of(conditions.stream()
+      .map(each -> new NodeCondition(each.kind(), each.subject(), each.detail())).toList());
   }
 
-  public MemberReport with(Storage measured) {
-    return new MemberReport(groups, certificateExpiry, witness, versions, features, state, vitals, conditions, traffic,
-      events, measured, page);
+  /** All faults and lasting states of the member. */
+  public List<ReportedCondition> conditions() {
+    return conditions;
   }
 
-  /** Returns the report as the JSON that is sent to other members. */
-  public JsonObject toJson() {
-    Machine machine = features.machine;
-    Protocol protocol = features.protocol;
-    return json("groups", groups.map(counts -> json("led", counts.led, "all", counts.all)),
-      "certificateExpiry", certificateExpiry, "witness", onlyIfTrue(witness),
-      "reachedVersions", toObject(versions.reached, version -> version),
-      "quota", features.quota.map(QuotaUsage::toJson), "backlog", features.services.backlog.map(QuotaUsage::toJson),
-      "keyDigests", features.keyDigests.map(QuotaUsage::toJson),
-      "schemas", toObject(features.services.schemas, each -> json("id", each.id, "unversioned", each.unversioned)),
-      "fingerprint", machine.fingerprint.map(StateFingerprint::toJson), "cure", machine.cure.map(Cure::name),
-      "incompatibleCode", onlyIfTrue(machine.incompatibleCode),
-      "lagging", toArray(protocol.lagging, id -> id), "setBack", toArray(protocol.setBack, id -> id),
-      "newLeader", protocol.newLeader, "failedUpTo", protocol.failedUpTo,
-      "otherClusters", toArray(protocol.otherClusters, each ->
-        json("address", each.address, "clusterId", each.clusterId, "led", each.led)),
-      "state", state.toJson(), "version", versions.library,
-      "formatLevel", Optional.of(versions.formatLevel).filter(level -> level > 0),
-      "machineVersions", toObject(versions.machines, version -> version), "traffic", traffic,
-      "disk", storage.disk.map(disk -> json("logBytes", disk.logBytes, "freeBytes", disk.freeBytes,
-        "totalBytes", disk.totalBytes, "lost", onlyIfTrue(disk.lost), "snapshotBytes", disk.snapshotBytes)),
-      "failedAt", vitals.failedAt, "maxVoters", vitals.maxVoters, "caughtUp", vitals.caughtUp,
-      "leaderCommit", vitals.leaderCommit, "diskStalled", vitals.diskStalled,
-      "snapshotTrouble", vitals.snapshotTrouble, "openRequests", vitals.openRequests,
-      "conditions", toArray(conditions, each -> each.condition.toJson().put("impact", each.impact.name())),
-      "followers", toArray(vitals.followers, each ->
-        json("id", each.id(), "matchIndex", each.matchIndex(), "alive", each.alive())),
-      "transfers", toArray(vitals.transfers, each ->
-        json("peer", each.peer(), "index", each.index(), "bytes", each.bytes(), "ofBytes", each.ofBytes())),
-      "events", toArray(events, each -> json().mergeIn(each.event).put("number", each.number).put("ago", each.ago)),
-      "tail", toArray(storage.tail, each ->
-        json("index", each.index, "term", each.term, "type", each.type, "bytes", each.bytes)),
-      "lastSeen", toObject(storage.lastSeen, each -> json("freeBytes", each.freeBytes, "ago", each.ago)),
-      "successors", toArray(protocol.successors, id -> id), "justStarted", protocol.justStarted,
-      "handlers", features.services.handlers, "page", page);
+  public Stream<ReportedCondition> conditions(HealthConditionKind kind) {
+    return conditions.stream().filter(each -> each.is(kind));
   }
 
-  /** Reads the report of any release, and never throws. */
-  public static MemberReport read(JsonObject json) {
-    return new MemberReport(object(json, "groups").map(counts ->
-      new GroupCounts(integer(counts, "led").orElse(0), integer(counts, "all").orElse(0))),
-      number(json, "certificateExpiry"), flag(json, "witness").orElse(false),
-      new Versions(text(json, "version"), map(json, "machineVersions", Fields::integer),
-        map(json, "reachedVersions", Fields::integer), integer(json, "formatLevel").orElse(0)),
-      readFeatures(json), readState(json), readVitals(json),
-      objects(json, "conditions", MemberReport::readCondition), object(json, "traffic"),
-      objects(json, "events", each -> number(each, "number").flatMap(number ->
-        number(each, "ago").map(ago -> new Event(each, number, ago)))),
-      new Storage(readDisk(json), objects(json, "tail", each -> number(each, "index").map(index -> new TailEntry(index,
-        number(each, "term").orElse(0L), text(each, "type").orElse(""), integer(each, "bytes").orElse(0)))),
-        map(json, "lastSeen", (all, id) -> object(all, id).flatMap(seen -> number(seen, "freeBytes")
-          .flatMap(free -> number(seen, "ago").map(ago -> new Sighting(free, ago)))))),
-      text(json, "page"));
+  public boolean has(HealthConditionKind kind) {
+    return conditions(kind).findAny().isPresent();
   }
 
-  /** Reads only the state of a report. */
-  public static MemberState readState(JsonObject json) {
-    return new MemberState(object(json, "state").orElseGet(JsonObject::new));
+  public String id() {
+    return text(state, "id").orElse("");
   }
 
-  /** Reads only the disk of a report. */
-  public static Optional<DiskSpace> readDisk(JsonObject json) {
-    return object(json, "disk").map(disk -> new DiskSpace(number(disk, "logBytes"), number(disk, "freeBytes"),
-      number(disk, "totalBytes"), flag(disk, "lost").orElse(false), number(disk, "snapshotBytes")));
+  public boolean isRunning() {
+    return isTrue(state, "running");
   }
 
-  private static Features readFeatures(JsonObject json) {
-    return new Features(object(json, "quota").map(QuotaUsage::of), object(json, "keyDigests").map(QuotaUsage::of),
-      new Services(object(json, "backlog").map(QuotaUsage::of), map(json, "schemas", (all, name) ->
-        object(all, name).map(schema -> new Schema(text(schema, "id"), flag(schema, "unversioned").orElse(false)))),
-        object(json, "handlers")),
-      new Machine(object(json, "fingerprint").flatMap(StateFingerprint::read),
-        constant(json, "cure", List.of(Cure.values())), flag(json, "incompatibleCode").orElse(false)),
-      new Protocol(list(json, "lagging", String.class), list(json, "setBack", String.class), flag(json, "newLeader"),
-        number(json, "failedUpTo"), objects(json, "otherClusters", each -> text(each, "address").flatMap(address ->
-          text(each, "clusterId").map(id -> new Rival(address, id, flag(each, "led").orElse(false))))),
-        list(json, "successors", String.class), flag(json, "justStarted")));
+  /** True if the node has run for so short a time that the leader may not have reconnected yet. */
+  public boolean hasJustStarted() {
+    return isTrue(json, "justStarted");
   }
 
-  private static Vitals readVitals(JsonObject json) {
-    Optional<List<Follower>> followers = objects(json, "followers", each -> flag(each, "alive").map(alive ->
-      new Follower(text(each, "id").orElse(""), number(each, "matchIndex").orElse(0L), alive, 0, 0)))
-      .filter(readable -> readable.size() == json.getJsonArray("followers").size());
-    return new Vitals(number(json, "failedAt"), integer(json, "maxVoters"), flag(json, "caughtUp"),
-      number(json, "leaderCommit"), flag(json, "diskStalled"), text(json, "snapshotTrouble"),
-      integer(json, "openRequests"), followers,
-      objects(json, "transfers", each -> Optional.of(new SnapshotTransfer(text(each, "peer").orElse(""),
-        number(each, "index").orElse(0L), number(each, "bytes").orElse(0L), number(each, "ofBytes").orElse(-1L)))));
+  public String note() {
+    return text(state, "note").orElse("");
   }
 
-  /** Reads a condition. If its impact is unknown to this release, it is derived from the kind. */
-  private static Optional<Condition> readCondition(JsonObject json) {
-    return text(json, "kind").flatMap(kind -> text(json, "detail").map(detail ->
-      new Condition(new NodeCondition(kind, text(json, "subject").orElse(""), detail),
-        constant(json, "impact", List.of(Impact.values())).orElseGet(() -> HealthConditionKind.impactOf(kind)))));
+  public Optional<Role> role() {
+    return constant(state, "role", List.of(Role.values()));
+  }
+
+  public boolean isLeader() {
+    return role().equals(Optional.of(Role.LEADER));
+  }
+
+  public boolean witness() {
+    return isTrue(json, "witness");
+  }
+
+  public long term() {
+    return number(state, "term").orElse(0L);
+  }
+
+  /** The leader that the member follows; empty if it knows none. */
+  public String leader() {
+    return text(state, "leader").orElse("");
+  }
+
+  public Optional<Configuration> configuration() {
+    try {
+      return Optional.of(Configuration.fromBuffer(state.toBuffer()));
+    } catch (RuntimeException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  /** The option maxVoters; 0 if it is not set. */
+  public int maxVoters() {
+    return integer(json, "maxVoters").orElse(0);
+  }
+
+  public long commitIndex() {
+    return number(state, "commitIndex").orElse(0L);
+  }
+
+  public long lastApplied() {
+    return number(state, "lastApplied").orElse(0L);
+  }
+
+  /** True if the state machine has applied the entry at this index. An entry that was skipped does not count. */
+  public boolean hasApplied(long index) {
+    return lastApplied() >= index
+      && list(state, "skipped", Number.class).stream().noneMatch(skipped -> skipped.longValue() == index);
+  }
+
+  public boolean isCaughtUp() {
+    return isTrue(json, "caughtUp");
+  }
+
+  /** True for a leader that has committed nothing yet. */
+  public boolean isNewLeader() {
+    return isTrue(json, "newLeader");
+  }
+
+  /** The members that this leader hears from. */
+  public List<String> liveFollowers() {
+    return objects(json, "followers", each -> text(each, "id").filter(id -> isTrue(each, "alive")));
+  }
+
+  /** The members for which this leader has waited over an election timeout to store committed entries. */
+  public List<String> lagging() {
+    return list(json, "lagging", String.class);
+  }
+
+  /** The members that lack entries which they had acknowledged to this leader. */
+  public List<String> setBack() {
+    return list(json, "setBack", String.class);
+  }
+
+  /** The voters that could take over from this leader, the best successor first. */
+  public List<String> successors() {
+    return list(json, "successors", String.class);
+  }
+
+  public List<NodeVitals.SnapshotTransfer> transfers() {
+    return objects(json, "transfers", each -> Optional.of(new NodeVitals.SnapshotTransfer(text(each, "peer").orElse(""),
+      number(each, "index").orElse(0L), number(each, "bytes").orElse(0L), number(each, "ofBytes").orElse(-1L))));
+  }
+
+  public List<Rival> otherClusters() {
+    return objects(json, "otherClusters", each -> text(each, "address").flatMap(address ->
+      text(each, "clusterId").map(id -> new Rival(address, id, isTrue(each, "led")))));
+  }
+
+  /** The first entry of the batch at which the state machine has failed; 0 if it has not. */
+  public long failedAt() {
+    return number(json, "failedAt").orElse(0L);
+  }
+
+  /** The last entry of that batch. */
+  public long failedUpTo() {
+    return number(json, "failedUpTo").orElse(0L);
+  }
+
+  /** True if the state machine has stopped at a command of a newer version. */
+  public boolean needsUpgrade() {
+    return Cure.UPGRADE.name().equals(json.getValue("cure"));
+  }
+
+  /** True if the state contains an entry that the others skip. */
+  public boolean needsNewDisk() {
+    return Cure.REPLACE.name().equals(json.getValue("cure"));
+  }
+
+  /** True if the state machine has stopped because its code would lose or misread stored data. */
+  public boolean hasIncompatibleCode() {
+    return isTrue(json, "incompatibleCode");
+  }
+
+  public Optional<StateFingerprint> fingerprint() {
+    return object(json, "fingerprint").flatMap(StateFingerprint::read);
+  }
+
+  public Optional<String> libraryVersion() {
+    return text(json, "version");
+  }
+
+  /** The member's library reads the formats up to this level, which is 0 in release f0f00534. */
+  public int formatLevel() {
+    return integer(json, "formatLevel").orElse(0);
+  }
+
+  /** The versions of the state machines in the member's code, by name. */
+  public Map<String, Integer> machineVersions() {
+    return map(json, "machineVersions", Fields::integer);
+  }
+
+  /** The versions that the cluster has reached, by name; empty if no state machine has a version. */
+  public Map<String, Integer> reachedVersions() {
+    return map(json, "reachedVersions", Fields::integer);
+  }
+
+  /** True if the cluster has reached a version that the member's code lacks. */
+  public boolean isBelowReachedVersion() {
+    return reachedVersions().entrySet().stream()
+      .anyMatch(each -> each.getValue() > machineVersions().getOrDefault(each.getKey(), 0));
+  }
+
+  /** The schema of each service by name. */
+  public Map<String, Schema> schemas() {
+    return map(json, "schemas", (all, name) ->
+      object(all, name).map(schema -> new Schema(text(schema, "id"), isTrue(schema, "unversioned"))));
+  }
+
+  public Optional<QuotaUsage> quota() {
+    return object(json, "quota").map(QuotaUsage::of);
+  }
+
+  public Optional<QuotaUsage> backlog() {
+    return object(json, "backlog").map(QuotaUsage::of);
+  }
+
+  public Optional<QuotaUsage> keyDigests() {
+    return object(json, "keyDigests").map(QuotaUsage::of);
+  }
+
+  public Optional<Long> logBytes() {
+    return number(disk, "logBytes");
+  }
+
+  public Optional<Long> snapshotBytes() {
+    return number(disk, "snapshotBytes");
+  }
+
+  public Optional<Long> freeBytes() {
+    return number(disk, "freeBytes");
+  }
+
+  /** What another member has last told this member about its disk. */
+  public Optional<Sighting> sightingOf(String id) {
+    return object(json, "lastSeen").flatMap(all -> object(all, id)).flatMap(seen ->
+      number(seen, "freeBytes").flatMap(free -> number(seen, "ago").map(ago -> new Sighting(free, ago))));
+  }
+
+  /** A Unix time; empty without TLS. */
+  public Optional<Long> certificateExpiry() {
+    return number(json, "certificateExpiry");
+  }
+
+  /** The address of the member's cluster page, if it is known. */
+  public Optional<String> page() {
+    return text(json, "page");
   }
 }

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The kinds of conditions, the most urgent first. A new kind only needs a constant here: the status, note, log,
- * reports, meters and handlers are derived from it. The names are stable, since programs and other servers compare
- * them.
+ * The kinds of conditions, the most urgent first. A new kind only needs a constant here, and a row in the manual: the
+ * status, advice, note, log, reports, meters and handlers are derived from it, and {@code HealthConditionKindTest}
+ * checks that. The names are stable, since programs and other servers compare them.
  */
 public enum HealthConditionKind {
 
@@ -146,10 +146,14 @@ public enum HealthConditionKind {
     return impact;
   }
 
+  /** Returns the kind with this stable name; empty if this release has no such kind. */
+  public static Optional<HealthConditionKind> named(String stableName) {
+    return Stream.of(values()).filter(kind -> kind.stableName.equals(stableName)).findFirst();
+  }
+
   /** Returns the impact of the kind with this name, or {@link Impact#NONE} if this release has no such kind. */
   public static Impact impactOf(String stableName) {
-    return Stream.of(values()).filter(kind -> kind.stableName.equals(stableName)).findFirst()
-      .map(HealthConditionKind::impact).orElse(Impact.NONE);
+    return named(stableName).map(HealthConditionKind::impact).orElse(Impact.NONE);
   }
 
   public Log log() {

@@ -40,8 +40,7 @@ public final class ForwardedResultCache {
    */
   private long nextPauseAt = Long.MIN_VALUE;
 
-  public ForwardedResultCache(NodeContext context, RaftCore core, CommandRouter commands,
-                                     Inspection inspection) {
+  public ForwardedResultCache(NodeContext context, RaftCore core, CommandRouter commands, Inspection inspection) {
     this.context = context;
     this.core = core;
     this.commands = commands;
@@ -97,8 +96,8 @@ public final class ForwardedResultCache {
       then.run();
     } else {
       context.back(inspection.of(leader.get(), core.clusterId()), (report, silent) -> {
-        if (silent == null && report.state().isLeader()) {
-          appliedByLeader = Math.max(appliedByLeader, report.state().lastApplied().orElse(0L));
+        if (silent == null && report.isLeader()) {
+          appliedByLeader = Math.max(appliedByLeader, report.lastApplied());
         }
         context.after(silent == null ? 1 : context.options().getHeartbeatInterval(), () -> confirm(deadline, then));
       });

@@ -3,6 +3,7 @@ package io.rafty.vertx.internal.node.limits;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.health.QuotaUsage;
 import io.rafty.vertx.internal.memory.HeapShare;
 import io.rafty.vertx.internal.memory.HeapUsage;
@@ -54,7 +55,7 @@ public final class KeyQuota {
     this.context = context;
     this.core = core;
     this.heap = heap;
-    this.voters = new VoterQuotas(context, core, inspection, report -> report.features().keyDigests());
+    this.voters = new VoterQuotas(context, core, inspection, MemberReport::keyDigests);
   }
 
   /** Counts this node's digests toward the share of its process. Called after entries were applied. */

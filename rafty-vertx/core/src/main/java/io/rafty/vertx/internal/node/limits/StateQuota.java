@@ -5,6 +5,7 @@ import static io.rafty.vertx.internal.memory.StateQuotaSizes.mebibytes;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.health.QuotaUsage;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.health.conditions.HealthConditions;
@@ -70,7 +71,7 @@ public final class StateQuota implements NodeLoopParticipant {
     this.limit = option != RaftOptions.DEFAULT_MAX_STATE_BYTES ? option
       : Math.min(option, StateQuotaSizes.byDefault(heap.heap()));
     this.reserve = StateQuotaSizes.reserve(heap.heap(), limit);
-    this.voters = new VoterQuotas(context, core, inspection, report -> report.features().quota());
+    this.voters = new VoterQuotas(context, core, inspection, MemberReport::quota);
     this.keys = new KeyQuota(context, core, inspection, heap);
     this.release = new BulkWork(context.env());
     if (!measured.isEmpty()) {

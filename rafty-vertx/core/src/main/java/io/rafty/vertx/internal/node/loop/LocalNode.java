@@ -29,6 +29,7 @@ import io.rafty.vertx.internal.node.checks.MonitoredSnapshotStore;
 import io.rafty.vertx.internal.node.events.Announcer;
 import io.rafty.vertx.internal.node.events.Inspection;
 import io.rafty.vertx.internal.node.events.Instrumentation;
+import io.rafty.vertx.internal.node.events.NodeReporter;
 import io.rafty.vertx.internal.node.machine.StateMachineLifecycle;
 import io.rafty.vertx.internal.node.peers.PeerCache;
 import io.rafty.vertx.internal.node.repair.RecentRepairReporter;
@@ -83,6 +84,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
   private final NodeContext context;
   private final Announcer announcer;
   private final Inspection inspection;
+  private final NodeReporter reporter;
   private final RecentRepairReporter repairs;
   private final Instrumentation instrumentation;
   private final LogLines lines;
@@ -138,14 +140,15 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     this.repairs = new RecentRepairReporter(env, announcer);
     this.peerCache = new PeerCache(context, peers, this::tell);
     this.instrumentation = new Instrumentation(env, lines, id, group());
-    this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation, announcer);
+    this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), announcer);
+    this.reporter = new NodeReporter(context, instrumentation, announcer, inspection);
     this.limits = new RequestLimits(context, hosting.memory(), () -> state().leaderId().orElse(Member.NO_ID),
       () -> loop.isPresent() ? loop.get().lingering() : 0);
     this.inbox = new NodeThreadInbox(env, limits, new UrgentInboxReserve(context.machines()), instrumentation,
       this::loop, context::isInBatch, this::fail);
     this.requests = machine(StateMachines.UNNAMED);
-    this.endpoint = new NodeEndpoint(this, inbox, inspection);
-    onEvent(inspection::told);
+    this.endpoint = new NodeEndpoint(this, inbox, reporter);
+    onEvent(reporter::record);
     this.home = env.whenOver(this::halt);
   }
 
@@ -201,7 +204,6 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     lifecycle = Lifecycle.STARTING;
     loop = Optional.empty();
     context.renew();
-    inspection.forget();
     announcer.renewing();
     old.abandon("node '" + options.getNodeId() + "' is being repaired");
     old.farewell().endLeave("it is being repaired");
@@ -368,7 +370,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
 
   /** Reports the Unix time at which the server's certificate ends, and a warning or an empty text. From any thread. */
   public void certificate(long expiry, boolean expired, String warning) {
-    context.later(() -> inspection.certificateExpires(expiry));
+    context.later(() -> reporter.certificateExpires(expiry));
     tell(HealthConditionKind.CERTIFICATE_EXPIRED, "", expired ? warning : "");
     tell(HealthConditionKind.CERTIFICATE_EXPIRING, "", expired ? "" : warning);
   }
@@ -407,12 +409,12 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
 
   /** Sets what the report says about all groups of the server. This and the next five: from any thread. */
   public void amongGroups(Supplier<MemberReport.GroupCounts> counts) {
-    env.execute(() -> inspection.amongGroups(counts));
+    env.execute(() -> reporter.amongGroups(counts));
   }
 
   /** Sets the address of the cluster page in the report. */
   public void servesPageAt(String address) {
-    env.execute(() -> inspection.servesPageAt(address));
+    env.execute(() -> reporter.servesPageAt(address));
   }
 
   /** No cluster of this group can exist among these other servers; empty if one may. */
@@ -591,8 +593,8 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     return inbox.call(() -> {
       boolean running = lifecycle == Lifecycle.RUNNING;
       if (memberId.equals(options.getNodeId())) {
-        return running ? inspection.own(loop.orElseThrow().vitals())
-          : Future.succeededFuture(inspection.report(NodeVitals.notRunning(announcer.latest())));
+        return running ? reporter.full(loop().vitals(), loop()::describe)
+          : Future.succeededFuture(reporter.notRunning(announcer.latest()));
       }
       Configuration configuration = announcer.latest().configuration();
       Optional<Member> member = configuration.member(memberId).filter(known -> running);

@@ -1,10 +1,13 @@
 package io.rafty.vertx.internal.node.loop;
 
 import io.rafty.vertx.NodeState;
-import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.internal.health.PeerQuestion;
+import io.rafty.vertx.internal.health.PeerQuestion.Report;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
-import io.rafty.vertx.internal.node.events.Inspection;
+import io.rafty.vertx.internal.node.events.NodeReporter;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.ClientCommand;
@@ -24,11 +27,10 @@ import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 
 /** Passes the requests of other servers and of clients to the node's thread. */
-record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection) implements RaftEndpoint {
+record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, NodeReporter reporter) implements RaftEndpoint {
 
   @Override
   public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
@@ -47,26 +49,16 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
 
   @Override
   public Future<CommandResponse> command(CommandRequest request) {
-    Future<Buffer> answer = inbox.callForPeer(() -> {
-      if (request.kind() == CommandRequest.Kind.INSPECT && reportsWithoutRunning(request.body())) {
-        // Send a report, because a rejection could describe the cause only as text. The report lists no versions of
-        // state machines, because the server may restart with other versions.
-        return Future.succeededFuture(inspection.reportWithoutVersions(NodeVitals.notRunning(stopped())).toBuffer());
-      }
-      NodeLoop loop = node.loop();
-      loop.refuseForeign(request.clusterId());
-      return request.kind() == CommandRequest.Kind.INSPECT ? inspected(loop, request)
-        : loop.commands().forwarded(request);
-    });
+    Future<Buffer> answer = inbox.callForPeer(() -> request.kind() == CommandRequest.Kind.INSPECT
+      ? answer(PeerQuestion.read(request.body()), request.clusterId()).map(JsonObject::toBuffer)
+      : loopOf(request.clusterId()).commands().forwarded(request));
     return answer.map(CommandResponse::result).otherwise(CommandResponse::failure);
   }
 
   @Override
   public Future<Void> commands(CommandBatchRequest batch, Handler<CommandBatchResponse> responses) {
     return inbox.callForPeer(() -> {
-      NodeLoop loop = node.loop();
-      loop.refuseForeign(batch.clusterId());
-      loop.commands().forwarded(batch, responses);
+      loopOf(batch.clusterId()).commands().forwarded(batch, responses);
       return Future.succeededFuture();
     });
   }
@@ -79,31 +71,34 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
       state.note());
   }
 
-  private boolean reportsWithoutRunning(Buffer question) {
-    HealthConditionKind cause = Inspection.asksWhileStarting(question) ? HealthConditionKind.STARTING
-      : HealthConditionKind.DISK_FULL;
-    return Inspection.asksForReport(question) && node.conditions().stream().anyMatch(cause::is);
+  /** The running node. Throws a rejection unless it runs, and belongs to that cluster. */
+  private NodeLoop loopOf(String clusterId) {
+    NodeLoop loop = node.loop();
+    loop.refuseForeign(clusterId);
+    return loop;
   }
 
   /**
    * Answers an INSPECT request. This needs no configuration, because a server that was just added has none yet, and
    * must still report how much of its snapshot it has received.
    */
-  private Future<Buffer> inspected(NodeLoop loop, CommandRequest request) {
-    if (Inspection.asksForReport(request.body())) {
-      return inspection.own(loop.vitals()).map(JsonObject::toBuffer);
+  private Future<JsonObject> answer(PeerQuestion question, String clusterId) {
+    HealthConditionKind cause =
+      question == Report.WHILE_STARTING ? HealthConditionKind.STARTING : HealthConditionKind.DISK_FULL;
+    if (question instanceof Report && node.conditions().stream().anyMatch(cause::is)) {
+      // a rejection could describe only as text why the node does not run
+      return Future.succeededFuture(reporter.notRunningForPeers(stopped()));
     }
-    JsonObject question = question(request.body());
-    return loop.repair().respond(question).orElseGet(() -> Future.succeededFuture(loop.applier().compare(question)))
-      .map(JsonObject::toBuffer);
-  }
-
-  private static JsonObject question(Buffer body) {
-    try {
-      return body.toJsonValue() instanceof JsonObject json ? json : new JsonObject();
-    } catch (DecodeException e) {
-      return new JsonObject();
-    }
+    NodeLoop loop = loopOf(clusterId);
+    return switch (question) {
+      case Report report -> report != Report.BRIEF ? reporter.full(loop.vitals(), loop::describe)
+        : Future.succeededFuture(reporter.brief(loop.vitals(), loop::describe).toJson());
+      case PeerQuestion.Comparison comparison -> Future.succeededFuture(loop.applier().compare(comparison));
+      case PeerQuestion.RepairOrder order -> loop.repair().answer(order);
+      case PeerQuestion.QuarantineRequest request -> loop.repair().answer(request);
+      case PeerQuestion.Unknown _ -> throw new RejectedException(Reason.MALFORMED, "node '" + node.state().id()
+        + "' does not know the question in this INSPECT request: check that all servers run the same release");
+    };
   }
 
   @Override

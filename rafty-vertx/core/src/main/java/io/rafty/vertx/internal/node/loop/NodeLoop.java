@@ -5,7 +5,7 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.internal.health.MemberReport;
+import io.rafty.vertx.internal.health.MemberReportBuilder;
 import io.rafty.vertx.internal.health.conditions.HealthConditions;
 import io.rafty.vertx.internal.health.conditions.LeaderFitness;
 import io.rafty.vertx.internal.memory.HeapUsage;
@@ -50,7 +50,6 @@ import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 
@@ -77,6 +76,8 @@ final class NodeLoop {
   private final Reads reads;
   private final SnapshotCoordinator snapshots;
   private final DiskDamageRepair repair;
+  private final StateQuota quota;
+  private final StateMachineParticipant machines;
   private final Applier applier;
   private final AppliedIndexPersister marks;
   private final Farewell farewell;
@@ -86,6 +87,8 @@ final class NodeLoop {
   private final NodeLoopParticipant[] forEntries;
   private final Supplier<NodeVitals> vitals = this::vitals;
   private final LoopTimer timer;
+  /** The time by which a leader has reconnected to this node after its start. */
+  private final long connectedBy;
 
   NodeLoop(NodeContext context, HostSettings hosting, RequestLimits limits, PeerCache peerCache,
            Announcer announcer, Instrumentation instrumentation, Inspection inspection,
@@ -116,13 +119,13 @@ final class NodeLoop {
       this::tick);
     this.events = new NodeEventPublisher(context, core, announcer);
     HeapUsage heap = env.heapUsage();
-    StateQuota quota = new StateQuota(context, core, announcer.conditions(), instrumentation, inspection, heap);
+    this.quota = new StateQuota(context, core, announcer.conditions(), instrumentation, inspection, heap);
     this.commands = new CommandRouter(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders(), quota);
     this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new SnapshotCoordinator(context, core, replies, peers, events, commands, announcer.conditions(),
       beginning.snapshot());
     this.repair = new DiskDamageRepair(context, core, snapshots, reads, announcer, beginning.repair());
-    StateMachineParticipant machines = services.isEmpty() ? new StateMachineParticipant() { }
+    this.machines = services.isEmpty() ? new StateMachineParticipant() { }
       : services.sequencedValues().getFirst().join(new MachineHost(context, core, commands, quota, heap,
         announcer.conditions(), instrumentation, inspection), services);
     commands.transactions().reportTo(machines::beforeBatch, machines::handlerFailed);
@@ -136,12 +139,7 @@ final class NodeLoop {
       new OutvotedStatePersister(context, core, beginning.repair()), commands, reads, quota,
       new HeapWatch(context, announcer.conditions(), heap), events, fitness, farewell};
     this.forEntries = new NodeLoopParticipant[] {peers, store, replies, applier, commands, events::publishIndexes};
-    long connectedBy = env.now() + DerivedProtocolTimeout.UNCALLABLE.millis(context.options());
-    inspection.reportFeatures(() -> new MemberReport.Features(quota.reportPart(), quota.keys().reportPart(),
-      machines.reportPart(), applier.reportPart(),
-      new MemberReport.Protocol(Optional.of(core.lagging()), Optional.of(core.setBack()),
-      Optional.of(core.isNewLeader()), Optional.of(core.appliedState().failedUpTo()),
-      Optional.of(peers.otherClusters()), Optional.of(core.successors()), Optional.of(env.now() < connectedBy))));
+    this.connectedBy = env.now() + DerivedProtocolTimeout.UNCALLABLE.millis(context.options());
     context.onWake(this::turn);
   }
 
@@ -307,6 +305,14 @@ final class NodeLoop {
 
   NodeVitals vitals() {
     return events.vitals(limits, applier.appliedEntries(), snapshots.transfers());
+  }
+
+  /** Adds the parts of a report that only a running node has. */
+  void describe(MemberReportBuilder report) {
+    report.quotas(quota.reportPart(), quota.keys().reportPart()).services(machines.reportPart())
+      .leadership(core.isNewLeader(), core.lagging(), core.setBack(), core.successors())
+      .contacts(env.now() < connectedBy, peers.otherClusters());
+    applier.describe(report);
   }
 
   CommandRouter commands() {

@@ -22,7 +22,7 @@ final class StateMachineVersionReader {
     return node.state().leaderId().map(node::inspect)
       .orElseGet(() -> Future.failedFuture(new RejectedException(Reason.NO_LEADER,
         "no leader is known at the moment: retry a little later")))
-      .map(report -> MemberReport.read(report).state().configuration().orElseThrow())
+      .map(report -> MemberReport.read(report).configuration().orElseThrow())
       .compose(configuration -> {
         List<Future<Integer>> versions = configuration.everybody().stream()
           .filter(member -> !member.role().witnesses())
@@ -36,6 +36,6 @@ final class StateMachineVersionReader {
   /** A member that is still starting has not told its version yet. */
   private static int version(JsonObject json, String machine, int reached) {
     MemberReport report = MemberReport.read(json);
-    return report.state().running().orElse(true) ? report.versions().ofMachine(machine) : reached;
+    return report.isRunning() ? report.machineVersions().getOrDefault(machine, 0) : reached;
   }
 }

@@ -1,6 +1,7 @@
 package io.rafty.vertx.internal.node.machine;
 
-import io.rafty.vertx.internal.health.MemberReport;
+import io.rafty.vertx.internal.health.MemberReportBuilder;
+import io.rafty.vertx.internal.health.PeerQuestion;
 import io.rafty.vertx.internal.node.ApplyStopwatch;
 import io.rafty.vertx.internal.node.BulkWork;
 import io.rafty.vertx.internal.node.NodeContext;
@@ -181,13 +182,13 @@ public final class Applier implements NodeLoopParticipant {
     return feed;
   }
 
-  /** Answers the leader, which compares the replicas, or another member that asks about a schema. */
-  public JsonObject compare(JsonObject question) {
+  /** Answers the leader, which compares the replicas. */
+  public JsonObject compare(PeerQuestion.Comparison question) {
     return check.answer(question);
   }
 
-  public MemberReport.Machine reportPart() {
-    return check.reportPart();
+  public void describe(MemberReportBuilder report) {
+    check.describe(report);
   }
 
   /** A quiet cluster may not have a next command until all its servers are rolled back. */

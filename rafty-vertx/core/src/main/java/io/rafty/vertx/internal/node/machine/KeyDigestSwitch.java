@@ -1,6 +1,6 @@
 package io.rafty.vertx.internal.node.machine;
 
-import static io.rafty.vertx.internal.health.MemberReport.Versions.KEY_DIGESTS;
+import static io.rafty.vertx.internal.health.MemberReport.KEY_DIGESTS;
 
 import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.node.NodeContext;
@@ -66,7 +66,7 @@ final class KeyDigestSwitch {
   }
 
   private void onResponses(List<Response> members) {
-    quota.surveyed(ids(members, report -> report.isPresent() && report.get().versions().formatLevel() < KEY_DIGESTS),
+    quota.surveyed(ids(members, report -> report.isPresent() && report.get().formatLevel() < KEY_DIGESTS),
       ids(members, Optional::isEmpty));
     if (survey.mayWrite() && Response.allRead(members, KEY_DIGESTS) && !context.machine().sessions().keepsDigests()) {
       commands.perform(context.now(), KeyDigests.turnOn(), (answer, failure) -> { });

@@ -80,7 +80,7 @@ final class KeyScopeSwitch {
     }
     survey.ask(any -> true, responses -> {
       if (survey.mayWrite()
-        && responses.filter(all -> Response.allRead(all, MemberReport.Versions.SCOPED_KEYS)).isPresent()) {
+        && responses.filter(all -> Response.allRead(all, MemberReport.SCOPED_KEYS)).isPresent()) {
         announce();
       }
     });

@@ -1,5 +1,6 @@
 package io.rafty.vertx.internal.node.machine;
 
+import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.health.conditions.HealthConditions;
 import io.rafty.vertx.internal.memory.HeapUsage;
@@ -45,7 +46,7 @@ public final class MachineHost {
     this.commands = commands;
     this.quota = quota;
     this.heap = heap;
-    this.backlogQuotas = new VoterQuotas(context, core, inspection, report -> report.features().services().backlog());
+    this.backlogQuotas = new VoterQuotas(context, core, inspection, MemberReport::backlog);
     this.conditions = conditions;
     this.instrumentation = instrumentation;
   }

@@ -2,7 +2,8 @@ package io.rafty.vertx.internal.node.machine;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.internal.health.CommandOutcomeChecksum;
-import io.rafty.vertx.internal.health.MemberReport;
+import io.rafty.vertx.internal.health.MemberReportBuilder;
+import io.rafty.vertx.internal.health.PeerQuestion;
 import io.rafty.vertx.internal.health.ReplicaComparison;
 import io.rafty.vertx.internal.health.StateFingerprint;
 import io.rafty.vertx.internal.node.NodeContext;
@@ -14,11 +15,10 @@ import io.rafty.vertx.internal.protocol.raft.AppliedState;
 import io.rafty.vertx.internal.protocol.raft.Beat;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,15 +37,13 @@ import java.util.stream.Collectors;
  * <p>A server stops serving if both the leader and the server itself find that it is outvoted. Only the leader knows
  * the current voters and which fingerprints are recent, and only the server knows its current state.
  *
- * <p>The request is an INSPECT with a body. A member that responds without a fingerprint is left out of the comparison.
+ * <p>A member that responds without a fingerprint is left out of the comparison.
  */
 final class ReplicaDivergenceDetector {
 
-  private static final String OTHERS = "compare";
   private static final String OWN = "fingerprint";
   private static final String SETTLED = "settled";
   private static final String SERVING = "serving";
-  private static final String OUTVOTED = "outvoted";
   /**
    * Groups whose replicas agree are compared only once per this many election timeouts, because a server may have
    * thousands of groups.
@@ -89,10 +87,10 @@ final class ReplicaDivergenceDetector {
     this.stopServing = stopServing;
   }
 
-  MemberReport.Machine reportPart() {
+  void describe(MemberReportBuilder report) {
     boolean failed = core.appliedState().failedAt() > 0;
-    return new MemberReport.Machine(own(), failed ? Optional.of(core.appliedState().cure()) : Optional.empty(),
-      failed && failedMachine.hasIncompatibleCode());
+    Optional<AppliedState.Cure> cure = failed ? Optional.of(core.appliedState().cure()) : Optional.empty();
+    report.machine(own(), core.appliedState().failedUpTo(), cure, failed && failedMachine.hasIncompatibleCode());
   }
 
   /** This server's fingerprint; empty if it compares nothing. */
@@ -107,25 +105,14 @@ final class ReplicaDivergenceDetector {
   }
 
   /** Responds to the leader's request. */
-  JsonObject answer(JsonObject question) {
-    read(question).ifPresent(all -> others = all);
+  JsonObject answer(PeerQuestion.Comparison question) {
+    question.fingerprints().ifPresent(all -> others = new HashMap<>(all));
     Optional<StateFingerprint> mine = own();
-    boolean isNamed = question.getValue(OUTVOTED) instanceof JsonArray ids && ids.contains(self());
+    boolean isNamed = question.outvoted().contains(self());
     conclude(mine, any -> isNamed);
     JsonObject answer = new JsonObject().put(SETTLED, digests.isSettled(core.lastApplied())).put(SERVING, isServing());
     mine.ifPresent(present -> answer.put(OWN, present.toJson()));
     return answer;
-  }
-
-  /** Reads the fingerprints in a request. Returns empty if the leader is new, and has not compared any yet. */
-  private static Optional<Map<String, StateFingerprint>> read(JsonObject question) {
-    if (!(question.getValue(OTHERS) instanceof JsonObject byId)) {
-      return Optional.empty();
-    }
-    Map<String, StateFingerprint> all = new HashMap<>();
-    byId.fieldNames().stream().filter(id -> byId.getValue(id) instanceof JsonObject)
-      .forEach(id -> StateFingerprint.read(byId.getJsonObject(id)).ifPresent(found -> all.put(id, found)));
-    return Optional.of(all);
   }
 
   private String self() {
@@ -200,17 +187,16 @@ final class ReplicaDivergenceDetector {
   }
 
   private void askAll() {
-    JsonObject known = new JsonObject();
+    Map<String, StateFingerprint> known = new LinkedHashMap<>(others);
     if (!others.isEmpty()) {
-      others.forEach((id, fingerprint) -> known.put(id, fingerprint.toJson()));
-      own().ifPresent(mine -> known.put(self(), mine.toJson()));
+      own().ifPresent(mine -> known.put(self(), mine));
     }
     boolean first = askedInTerm != core.term();
     askedInTerm = core.term();
     // the followers may still have to learn that all agree
     told = first || !known.isEmpty();
-    Buffer question = (first ? new JsonObject() : JsonObject.of(OTHERS, known, OUTVOTED, new JsonArray(outvoted)))
-      .toBuffer();
+    PeerQuestion question =
+      first ? PeerQuestion.Comparison.FIRST : new PeerQuestion.Comparison(Optional.of(known), outvoted);
     Configuration configuration = core.state().configuration();
     Map<String, Future<JsonObject>> answers = new TreeMap<>();
     live.stream().flatMap(id -> configuration.member(id).stream()).filter(member -> !member.role().witnesses())

@@ -69,7 +69,7 @@ public interface StateMachineParticipant extends NodeLoopParticipant {
 
   /** The part of this node's report that the participants of other members read. */
   default MemberReport.Services reportPart() {
-    return MemberReport.NONE.features().services();
+    return MemberReport.Services.NONE;
   }
 
   /** Called for each command, so it must allocate nothing. */

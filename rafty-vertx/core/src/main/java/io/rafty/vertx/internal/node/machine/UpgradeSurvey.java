@@ -21,10 +21,10 @@ public record UpgradeSurvey(List<Response> responses, List<Response> successors,
   /** A member and its report. The report is empty if the member did not respond. */
   public record Response(Member member, Optional<MemberReport> report) {
 
-    /** True if each member has responded, and reads the formats of a level of {@link MemberReport.Versions}. */
+    /** True if each member has responded, and reads the formats of a level of {@link MemberReport}. */
     public static boolean allRead(List<Response> responses, int formatLevel) {
       return responses.stream()
-        .allMatch(each -> each.report.filter(report -> report.versions().formatLevel() >= formatLevel).isPresent());
+        .allMatch(each -> each.report.filter(report -> report.formatLevel() >= formatLevel).isPresent());
     }
 
     /**
@@ -32,8 +32,8 @@ public record UpgradeSurvey(List<Response> responses, List<Response> successors,
      * versions, because that release would ignore the recorded version, and omit it from its snapshots.
      */
     public int version(String name) {
-      return report.map(MemberReport::versions).filter(versions -> versions.reached().isPresent())
-        .map(versions -> versions.ofMachine(name)).orElse(0);
+      return report.filter(known -> !known.reachedVersions().isEmpty())
+        .map(known -> known.machineVersions().get(name)).orElse(0);
     }
   }
 

@@ -2,6 +2,7 @@ package io.rafty.vertx.internal.node.repair;
 
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.NodeFailedException;
+import io.rafty.vertx.internal.health.PeerQuestion;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.NodeLoopParticipant;
@@ -95,14 +96,14 @@ public final class DiskDamageRepair implements NodeLoopParticipant {
     }
   }
 
-  /** Handles a request from another server; empty if the request is not about a repair. */
-  public Optional<Future<JsonObject>> respond(JsonObject question) {
-    if (question.containsKey(RepairRequestSender.ORDER)) {
-      return Optional.of(manualRepair.answer(question).map(QuarantineDecision::toJson));
-    }
-    return question.containsKey(QuarantineDecision.REQUEST)
-      ? Optional.of(permitIssuer.answer(QuarantineDecision.Request.of(question)).map(QuarantineDecision::toJson))
-      : Optional.empty();
+  /** Handles an operator's request to repair this server. */
+  public Future<JsonObject> answer(PeerQuestion.RepairOrder order) {
+    return manualRepair.answer(order).map(QuarantineDecision::toJson);
+  }
+
+  /** Decides whether another server may quarantine its data. */
+  public Future<JsonObject> answer(PeerQuestion.QuarantineRequest request) {
+    return permitIssuer.answer(request).map(QuarantineDecision::toJson);
   }
 
   /** Restarts the node to quarantine its data, if the leader permits that. Otherwise the node keeps running. */

@@ -5,11 +5,12 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.internal.health.PeerQuestion;
+import io.rafty.vertx.internal.health.PeerQuestion.QuarantineRequest;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,10 +41,10 @@ final class ManualRepairHandler {
     this.self = "server '" + context.options().getNodeId() + "'";
   }
 
-  Future<QuarantineDecision> answer(JsonObject order) {
+  Future<QuarantineDecision> answer(PeerQuestion.RepairOrder order) {
     NodeState state = core.state();
     Optional<Member> own = state.configuration().member(state.id())
-      .filter(member -> member.serverId().toString().equals(order.getValue(RepairRequestSender.INCARNATION)));
+      .filter(member -> member.serverId().toString().equals(order.serverId()));
     Optional<Member> leader = state.leaderId().flatMap(state.configuration()::member);
     if (own.isEmpty()) {
       return Future.succeededFuture(QuarantineDecision.never(self + " has rejoined, or is another server: check 'rafty"
@@ -54,7 +55,7 @@ final class ManualRepairHandler {
       return Future.succeededFuture(QuarantineDecision.later(self + " knows no leader"));
     }
     long asked = context.now();
-    var request = new QuarantineDecision.Request(state.id(), "", !context.options().isWitness(), true);
+    var request = new QuarantineRequest(state.id(), "", !context.options().isWitness(), true);
     Future<QuarantineDecision> permit = core.isLeader() ? permitIssuer.answer(request)
       : start.ask(leader.get(), core.clusterId(), request);
     return context.step(() -> permit.otherwise(QuarantineDecision.UNCONFIRMED)).map(answer -> {

@@ -3,6 +3,7 @@ package io.rafty.vertx.internal.node.repair;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.internal.health.PeerQuestion.QuarantineRequest;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.events.Inspection;
 import io.rafty.vertx.internal.node.peers.PeerCache;
@@ -28,7 +29,7 @@ final class QuarantineApprovalRequester {
   private final PeerCache peers;
   private final Inspection inspection;
   private final String clusterId;
-  private final QuarantineDecision.Request request;
+  private final QuarantineRequest request;
   private final Set<String> addresses = new TreeSet<>();
   private final Promise<Configuration> granted = Promise.promise();
   private String why = "no leader responds";
@@ -50,7 +51,7 @@ final class QuarantineApprovalRequester {
     this.clusterId = Stream.of(bad.clusterId(), known.owner().clusterId(), known.members().clusterId())
       .filter(id -> !id.isEmpty()).findFirst().orElse("");
     boolean knowsItself = running || !known.owner().fresh();
-    this.request = new QuarantineDecision.Request(options.getNodeId(), knowsItself ? "" : options.getAddress(),
+    this.request = new QuarantineRequest(options.getNodeId(), knowsItself ? "" : options.getAddress(),
       bad.hasState() && !options.isWitness(), running);
     bad.addresses().forEach(this::add);
     known.members().everybody().stream().filter(member -> !member.id().equals(options.getNodeId()))
@@ -97,7 +98,7 @@ final class QuarantineApprovalRequester {
     if (leader.isPresent() && !asking && !granted.future().isComplete()) {
       asking = true;
       context.back(inspection.ask(new Member(leader.get().id(), address, leader.get().role()), theirs.clusterId(),
-        request.toBuffer()), (json, failure) -> {
+        request), (json, failure) -> {
           asking = false;
           decided(failure == null ? QuarantineDecision.of(json) : QuarantineDecision.UNCONFIRMED, answer);
         });

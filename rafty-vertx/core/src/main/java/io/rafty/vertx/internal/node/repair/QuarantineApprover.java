@@ -4,6 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeVitals.Follower;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.internal.health.PeerQuestion.QuarantineRequest;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.reads.Reads;
 import io.rafty.vertx.internal.node.snapshots.SnapshotCoordinator;
@@ -41,13 +42,13 @@ final class QuarantineApprover {
    * Decides on a request, after confirming the leadership with a quorum. A deposed leader would decide on the basis of
    * outdated members and entries.
    */
-  Future<QuarantineDecision> answer(QuarantineDecision.Request request) {
+  Future<QuarantineDecision> answer(QuarantineRequest request) {
     return !core.isLeader() ? Future.succeededFuture(QuarantineDecision.later(
       "the server that was asked is no longer the leader"))
       : reads.barrier(() -> { }).map(confirmed -> decide(request));
   }
 
-  private QuarantineDecision decide(QuarantineDecision.Request request) {
+  private QuarantineDecision decide(QuarantineRequest request) {
     Configuration members = core.state().configuration();
     // A server that has lost its hard state is identified by its address, because the cluster manager stores the
     // server's id only in the hard state.
@@ -93,7 +94,7 @@ final class QuarantineApprover {
    * Whether a member counts toward the quorum. While the requester still runs, it may be ahead of the other members, so
    * they only have to keep up, and need not have all committed entries.
    */
-  private boolean countsForQuorum(String id, QuarantineDecision.Request request) {
+  private boolean countsForQuorum(String id, QuarantineRequest request) {
     return hasAllCommitted(id) || (request.running() && !core.lagging().contains(id) && !core.setBack().contains(id)
       && (id.equals(context.options().getNodeId())
         || follower(id).filter(each -> each.alive() && each.matchIndex() > 0).isPresent()));

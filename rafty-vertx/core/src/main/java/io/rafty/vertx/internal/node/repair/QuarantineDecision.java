@@ -1,12 +1,12 @@
 package io.rafty.vertx.internal.node.repair;
 
-import io.vertx.core.buffer.Buffer;
+import io.rafty.vertx.internal.health.PeerQuestion;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 
 /**
- * The decision whether a server may quarantine its data. Request and response are JSON inside an INSPECT request. Any
- * other response counts as a rejection.
+ * The decision whether a server may quarantine its data, as the response to a {@link PeerQuestion}. Any other response
+ * counts as a rejection.
  *
  * @param why the reason for a rejection
  */
@@ -26,26 +26,6 @@ record QuarantineDecision(Verdict verdict, String why) {
 
   static final QuarantineDecision GRANTED = new QuarantineDecision(Verdict.GRANTED, "");
   static final QuarantineDecision UNCONFIRMED = later("the leader cannot confirm that it has a quorum");
-  static final String REQUEST = "permit";
-
-  /**
-   * The request for a permit.
-   *
-   * @param address    identifies the member if the server has lost its hard state; otherwise empty
-   * @param needsState true if the server has a state that only a snapshot can replace
-   * @param running    true if that server still runs, and stops as soon as it has the permit
-   */
-  record Request(String id, String address, boolean needsState, boolean running) {
-
-    Buffer toBuffer() {
-      return JsonObject.of(REQUEST, id, "address", address, "needsState", needsState, "running", running).toBuffer();
-    }
-
-    static Request of(JsonObject json) {
-      return new Request(String.valueOf(json.getValue(REQUEST)), String.valueOf(json.getValue("address")),
-        Boolean.TRUE.equals(json.getValue("needsState")), Boolean.TRUE.equals(json.getValue("running")));
-    }
-  }
 
   static QuarantineDecision later(String why) {
     return new QuarantineDecision(Verdict.LATER, why);

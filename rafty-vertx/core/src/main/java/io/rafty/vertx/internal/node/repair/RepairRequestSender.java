@@ -4,17 +4,14 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.internal.health.PeerQuestion;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.events.Inspection;
 import io.rafty.vertx.internal.protocol.raft.DerivedProtocolTimeout;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 
 /** Sends an operator's repair request to the member concerned, and retries while that member is not ready. */
 public final class RepairRequestSender {
-
-  static final String ORDER = "repair";
-  static final String INCARNATION = "incarnation";
 
   private final RaftNode node;
   private final NodeContext context;
@@ -40,8 +37,8 @@ public final class RepairRequestSender {
   }
 
   private Future<Void> ask() {
-    JsonObject order = JsonObject.of(ORDER, member.id(), INCARNATION, member.serverId().toString());
-    return inspection.ask(member, clusterId, order.toBuffer()).map(QuarantineDecision::of).compose(answer ->
+    PeerQuestion order = new PeerQuestion.RepairOrder(member.id(), member.serverId().toString());
+    return inspection.ask(member, clusterId, order).map(QuarantineDecision::of).compose(answer ->
       switch (answer.verdict()) {
         case GRANTED -> Future.succeededFuture();
         case LEADS -> node.transferLeadership().compose(next -> again(answer));

@@ -3,6 +3,7 @@ package io.rafty.vertx.internal.node.repair;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.Member;
+import io.rafty.vertx.internal.health.PeerQuestion.QuarantineRequest;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.events.Inspection;
 import io.rafty.vertx.internal.node.peers.PeerCache;
@@ -232,8 +233,8 @@ public final class StartupRepair {
       .compose(theirs -> context.step(folder.orElseThrow()::reserveRoom).map(new ApprovedRepair(bad, theirs, false)));
   }
 
-  Future<QuarantineDecision> ask(Member leader, String clusterId, QuarantineDecision.Request request) {
-    return inspection.ask(leader, clusterId, request.toBuffer()).map(QuarantineDecision::of);
+  Future<QuarantineDecision> ask(Member leader, String clusterId, QuarantineRequest request) {
+    return inspection.ask(leader, clusterId, request).map(QuarantineDecision::of);
   }
 
   /** Restarts the node after the current task, because that task may still have to send a response. */

@@ -91,7 +91,7 @@ public final class LeadCommand implements Callable<Integer> {
     servers.stream().filter(server -> Overview.is(server, ServerStatus.Condition.SILENT))
       .forEach(server -> silent.add(server.getString("id")));
     List<String> order = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
-      .flatMap(server -> Overview.report(server).features().protocol().successors()).orElse(List.of());
+      .map(server -> Overview.report(server).successors()).orElse(List.of());
     return servers.stream().filter(server -> Overview.is(server, ServerStatus.Condition.WELL))
       .filter(server -> Overview.report(server).fitness().isReady())
       .map(server -> server.getString("id")).filter(candidates::contains)

@@ -3,8 +3,6 @@ package io.rafty.vertx.tool.internal.remote;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.internal.health.MemberReport;
-import io.rafty.vertx.internal.health.MemberReport.DiskSpace;
-import io.rafty.vertx.internal.health.MemberState;
 import io.rafty.vertx.internal.util.ShellWord;
 import io.rafty.vertx.status.ClusterStatus;
 import io.rafty.vertx.status.ServerStatus;
@@ -36,8 +34,8 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   /** Reads the answer to {@code GET /status/cluster}. */
   static Overview of(JsonObject json) {
     List<JsonObject> servers = servers(json);
-    Optional<MemberState> leader = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
-      .map(server -> report(server).state());
+    Optional<MemberReport> leader = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
+      .map(Overview::report);
     Table table = new Table("SERVER", "ADDRESS", "ROLE", "TERM", "LAG", "DISK", "FREE", "VERSION", "NOTE");
     servers.forEach(server -> addRow(table, server, leader));
     ExitCode code = switch (json.getString("health")) {
@@ -93,8 +91,8 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   /** True if all servers with a state report the same versions and schemas. */
   boolean hasSameCode() {
     return servers(json).stream().map(Overview::report).filter(report -> !report.witness())
-      .map(report -> List.of(report.versions().library(), report.versions().machines(),
-        report.features().services().schemas())).distinct().count() == 1;
+      .map(report -> List.of(report.libraryVersion(), report.machineVersions(), report.schemas())).distinct()
+      .count() == 1;
   }
 
   /** What {@code --wait} waits for. While the cluster works it gives no advice: a restart looks like a failure. */
@@ -116,21 +114,20 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
     return condition.name().equals(server.getString("condition"));
   }
 
-  private static void addRow(Table table, JsonObject server, Optional<MemberState> leader) {
+  private static void addRow(Table table, JsonObject server, Optional<MemberReport> leader) {
     MemberReport report = report(server);
-    MemberState state = report.state();
-    DiskSpace disk = report.storage().disk().orElse(DiskSpace.UNKNOWN);
-    boolean runs = state.running().orElse(false) && !is(server, ServerStatus.Condition.REMOVED);
-    String lag = leader.filter(known -> runs).flatMap(MemberState::commitIndex)
-      .flatMap(committed -> state.lastApplied().map(applied -> Long.toString(Math.max(0, committed - applied))))
+    boolean answers = server.containsKey("report");
+    boolean runs = report.isRunning() && !is(server, ServerStatus.Condition.REMOVED);
+    String lag = leader.filter(known -> runs)
+      .map(known -> Long.toString(Math.max(0, known.commitIndex() - report.lastApplied()))).orElse(Table.UNKNOWN);
+    String used = report.logBytes().map(log -> Table.size(log + report.snapshotBytes().orElse(0L)))
       .orElse(Table.UNKNOWN);
-    String used = disk.logBytes().map(log -> Table.size(log + disk.snapshotBytes().orElse(0L))).orElse(Table.UNKNOWN);
     // the detail of a server that is starting is its phase
-    String note = note(server, state.running().orElse(true) ? state.note().orElse("") : server.getString("detail"));
-    table.add(server.getString("id"), server.getString("address"), runs ? role(server, state) : Table.UNKNOWN,
-      state.term().map(Object::toString).orElse(Table.UNKNOWN), lag, used,
-      disk.freeBytes().map(Table::size).orElse(Table.UNKNOWN),
-      version(report.versions()), is(server, ServerStatus.Condition.WELL) ? note
+    String note = note(server, answers && !report.isRunning() ? server.getString("detail") : report.note());
+    table.add(server.getString("id"), server.getString("address"), runs ? role(server, report) : Table.UNKNOWN,
+      answers ? Long.toString(report.term()) : Table.UNKNOWN, lag, used,
+      report.freeBytes().map(Table::size).orElse(Table.UNKNOWN),
+      version(report), is(server, ServerStatus.Condition.WELL) ? note
         : server.getString("summary") + (note.isEmpty() ? "" : ": " + note));
   }
 
@@ -144,8 +141,8 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   }
 
   /** The version of the library, and those of the state machines that name one. */
-  private static String version(MemberReport.Versions versions) {
-    return versions.library().orElse(Table.UNKNOWN) + versions.machines().orElse(Map.of()).entrySet().stream()
+  private static String version(MemberReport report) {
+    return report.libraryVersion().orElse(Table.UNKNOWN) + report.machineVersions().entrySet().stream()
       .filter(machine -> machine.getValue() != 0)
       .map(machine -> ", " + (machine.getKey().isEmpty() ? "machine" : machine.getKey()) + " " + machine.getValue())
       .collect(Collectors.joining());
@@ -157,14 +154,14 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
       && servers(json).stream().anyMatch(server -> is(server, ServerStatus.Condition.DIVERGED));
   }
 
-  private static String role(JsonObject server, MemberState state) {
+  private static String role(JsonObject server, MemberReport report) {
     if (server.getBoolean("leads")) {
       return "leader";
     } else if (isReadReplica(server)) {
       return "replica";
     }
     String role = server.getString("role").equals(MemberRole.VOTER.name())
-      ? state.role().map(Role::name).orElse(Table.UNKNOWN) : server.getString("role");
+      ? report.role().map(Role::name).orElse(Table.UNKNOWN) : server.getString("role");
     return role.equals(Role.LEADER.name()) ? "deposed" : role.toLowerCase(Locale.ROOT);
   }
 

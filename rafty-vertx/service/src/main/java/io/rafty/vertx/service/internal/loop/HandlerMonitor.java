@@ -100,7 +100,7 @@ final class HandlerMonitor implements HandlerLimits {
 
   void surveyed(UpgradeSurvey survey) {
     allReadMarksIn = hasUnmarkedTimers
-      && UpgradeSurvey.Response.allRead(survey.responses(), MemberReport.Versions.FAILED_TIMERS) ? host.term() : 0;
+      && UpgradeSurvey.Response.allRead(survey.responses(), MemberReport.FAILED_TIMERS) ? host.term() : 0;
   }
 
   @Override

@@ -187,6 +187,6 @@ final class SchemaAgreement {
 
   /** Returns the schema of a service in a report. The schema has no id if the member has not reported it. */
   private static Schema schemaIn(MemberReport report, String name) {
-    return report.features().services().schemas().map(all -> all.get(name)).orElse(new Schema(Optional.empty(), false));
+    return report.schemas().getOrDefault(name, new Schema(Optional.empty(), false));
   }
 }

@@ -3,9 +3,12 @@ package io.rafty.vertx.status;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.internal.health.MemberReport;
+import io.rafty.vertx.internal.health.ReportedCondition;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.protocol.raft.Quorum;
 import io.rafty.vertx.status.ClusterStatus.Health;
+import io.rafty.vertx.status.OperatorAdvice.Progress;
 import io.rafty.vertx.status.ServerStatus.Condition;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -15,10 +18,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Judges a cluster. "Works" needs a leader that answers and a majority that it hears. "Stopped" needs proof that the
- * silent servers cannot be working without the others. Everything else is unknown.
+ * Decides the situation of a cluster, and the next step. "Works" needs a leader that answers and a majority that it
+ * hears. "Stopped" needs proof that the silent servers cannot be working without the others. All else is unknown.
  */
-final class Verdict {
+final class ClusterAssessment {
 
   /**
    * The result.
@@ -26,7 +29,7 @@ final class Verdict {
    * @param named   the servers that the situation is about
    * @param advised the server whose advice is the next step
    */
-  record Outcome(ClusterHealthAssessment situation, List<String> named, Optional<String> advised) {
+  record Outcome(Situation situation, List<String> named, Optional<String> advised) {
   }
 
   private final Survey survey;
@@ -38,12 +41,13 @@ final class Verdict {
   private final int margin;
   private final Outcome outcome;
 
-  Verdict(Survey survey) {
+  ClusterAssessment(Survey survey) {
     this.survey = survey;
     this.self = survey.own().id();
     this.configuration = survey.configuration();
     this.voters = configuration.everybody().stream().map(Member::id).filter(configuration::isVoter).toList();
-    survey.members().forEach(member -> advice.put(member.id(), new OperatorAdviceSelector(survey).advise(member.id())));
+    survey.members().stream().map(Member::id)
+      .forEach(id -> advice.put(id, new OperatorAdviceSelector(survey, id).advise()));
     this.counts = id -> survey.stores(id) && (survey.leader().isEmpty() || survey.heard(id))
       && configuration.member(id).filter(Member::readReplica).isEmpty();
     // a fragile server works until its restart, so it cannot make the margin negative
@@ -88,9 +92,9 @@ final class Verdict {
   }
 
   String action() {
-    return isTakingOver() ? OperatorAdvice.AWAIT_LEADER.action : outcome.advised.map(id -> advice(id).action)
-      .orElse(outcome.situation.isRoutine() && margin <= 0 && joining().isPresent() ? OperatorAdvice.AWAIT_JOIN.action
-        : outcome.situation.action);
+    boolean awaitsVoter = outcome.situation.isRoutine() && margin <= 0 && joining().isPresent();
+    return isTakingOver() ? "wait"
+      : outcome.advised.map(id -> advice(id).action()).orElse(awaitsVoter ? "wait" : outcome.situation.action);
   }
 
   /** A server that is about to get a vote. */
@@ -101,7 +105,7 @@ final class Verdict {
 
   boolean needsAttention() {
     return !outcome.situation.isRoutine() || advice.keySet().stream().anyMatch(id ->
-      survey.findings(id).stream().anyMatch(ServerHealthFinding::needsAttention)
+      survey.findings(id).stream().anyMatch(ReportedCondition::needsAttention)
         || survey.condition(id) == Condition.CUT_OFF);
   }
 
@@ -114,70 +118,69 @@ final class Verdict {
   boolean isSteady() {
     return outcome.situation.isRoutine() && !configuration.joint() && advice.keySet().stream().allMatch(id ->
       survey.condition(id) == Condition.WELL || (survey.condition(id) == Condition.STANDBY
-        && (survey.isReadReplica(id) || configuration.enoughVoters(survey.report(id).orElseThrow().maxVoters()))));
+        && (survey.isReadReplica(id) || configuration.enoughVoters(survey.report(id).maxVoters()))));
   }
 
   /** True if all voters run, and their reports may have been taken in the middle of a handover. */
   boolean isChangingLeader() {
-    return voters.stream().allMatch(id -> survey.running(id).isPresent())
-      && (outcome.situation == ClusterHealthAssessment.ELECTING || advice.containsValue(OperatorAdvice.AWAIT_LEADER)
-        || survey.leader().filter(Report::isNewLeader).isPresent());
+    return voters.stream().allMatch(survey::runs)
+      && (outcome.situation == Situation.ELECTING || !where(id -> advice(id).awaits() == Progress.LEADER).isEmpty()
+        || survey.leader().filter(MemberReport::isNewLeader).isPresent());
   }
 
   /** True if the only thing missing is that a new leader commits its first entry. */
   boolean isTakingOver() {
-    return survey.leader().filter(leader -> leader.isNewLeader() && !survey.machineFailed(leader.id())).isPresent()
-      && (outcome.situation == ClusterHealthAssessment.LEADER_SLOW && outcome.advised.isEmpty()
-        || outcome.situation == ClusterHealthAssessment.TOO_FEW_CAN_STORE && Quorum.of(configuration,
-          counts.or(id -> advice(id) == OperatorAdvice.AWAIT_LEADER && survey.stores(id))));
+    return survey.leader().filter(leader -> leader.isNewLeader() && !hasFailed(leader.id())).isPresent()
+      && ((outcome.situation == Situation.LEADER_SLOW && outcome.advised.isEmpty())
+        || (outcome.situation == Situation.TOO_FEW_CAN_STORE && Quorum.of(configuration,
+          counts.or(id -> advice(id).awaits() == Progress.LEADER && survey.stores(id)))));
   }
 
   private Outcome judge() {
     if (!survey.own().running()) {
       // its start may have ended while it was asking
-      return advising(survey.starting(self) || survey.running(self).isPresent() ? ClusterHealthAssessment.SELF_STARTING
-        : ClusterHealthAssessment.SELF_NOT_RUNNING, List.of(self));
-    } else if (survey.reported(self, HealthConditionKind.FOUNDED_SECOND_CLUSTER).isPresent()) {
-      return about(ClusterHealthAssessment.SELF_IS_SECOND_CLUSTER);
+      return advising(survey.starting(self) || survey.runs(self) ? Situation.SELF_STARTING
+        : Situation.SELF_NOT_RUNNING, List.of(self));
+    } else if (survey.has(self, HealthConditionKind.FOUNDED_SECOND_CLUSTER)) {
+      return about(Situation.SELF_IS_SECOND_CLUSTER);
     } else if (survey.reported(self, HealthConditionKind.GAVE_WAY).filter(why -> !why.isEmpty()).isPresent()) {
-      return about(ClusterHealthAssessment.SELF_GAVE_WAY);
+      return about(Situation.SELF_GAVE_WAY);
     } else if (survey.leader().isEmpty() && survey.removed(self)) {
-      return advising(ClusterHealthAssessment.SELF_REMOVED, List.of(self));
+      return advising(Situation.SELF_REMOVED, List.of(self));
     } else if (survey.lacksMembers()) {
-      return advising(ClusterHealthAssessment.SELF_CATCHING_UP, List.of(self));
+      return advising(Situation.SELF_CATCHING_UP, List.of(self));
     } else if (survey.leader().isEmpty() && configuration.member(self).isEmpty()) {
-      return about(ClusterHealthAssessment.SELF_NOT_JOINED);
+      return about(Situation.SELF_NOT_JOINED);
     }
     return survey.leader().map(this::led).orElseGet(this::leaderless);
   }
 
-  private Outcome led(Report leader) {
+  private Outcome led(MemberReport leader) {
     int hoped = margin(counts.or(id -> survey.silent(id) && survey.heard(id) && !survey.lags(id))
-      .and(id -> margin < 0 || !survey.damaged(id)));
+      .and(id -> margin < 0 || !survey.has(id, HealthConditionKind.DAMAGED)));
     List<String> diverged = where(id -> survey.condition(id) == Condition.DIVERGED);
-    boolean isOutvoted = survey.outvotedAt(leader.id()).isPresent();
+    boolean isOutvoted = leader.has(HealthConditionKind.OUTVOTED);
     if (margin < 0) {
-      return hoped >= 0 ? unconfirmed()
-        : isOutvoted ? about(ClusterHealthAssessment.OUTVOTED_LEADER, leader.id()) : halted();
-    } else if (leader.diskStalled() || leader.failedAt() > 0 || isOutvoted || survey.isWitness(leader.id())) {
-      return advising(ClusterHealthAssessment.LEADER_CANNOT_APPLY, List.of(leader.id()));
+      return hoped >= 0 ? unconfirmed() : isOutvoted ? about(Situation.OUTVOTED_LEADER, leader.id()) : halted();
+    } else if (leader.has(HealthConditionKind.DISK_STALLED) || hasFailed(leader.id()) || isOutvoted
+      || survey.isWitness(leader.id())) {
+      return advising(Situation.LEADER_CANNOT_APPLY, List.of(leader.id()));
     } else if (survey.rival().isPresent()) {
-      return about(ClusterHealthAssessment.TWO_CLUSTERS);
+      return about(Situation.TWO_CLUSTERS);
     } else if (!diverged.isEmpty()) {
-      return advising(ClusterHealthAssessment.REPLICAS_DIFFER, diverged);
-    } else if (!leader.caughtUp() || leader.isNewLeader()) {
-      return new Outcome(ClusterHealthAssessment.LEADER_SLOW, List.of(leader.id()), Optional.of(leader.id())
+      return advising(Situation.REPLICAS_DIFFER, diverged);
+    } else if (!leader.isCaughtUp() || leader.isNewLeader()) {
+      return new Outcome(Situation.LEADER_SLOW, List.of(leader.id()), Optional.of(leader.id())
         .filter(id -> survey.isPreparing(id) || LongPhase.stall(survey, id).isPresent()));
     }
-    return advising(margin > 0 ? ClusterHealthAssessment.TOLERATES_LOSS
-      : hoped > 0 ? ClusterHealthAssessment.NEXT_LOSS_MAY_STOP : ClusterHealthAssessment.NEXT_LOSS_STOPS,
-      where(id -> true));
+    return advising(margin > 0 ? Situation.TOLERATES_LOSS
+      : hoped > 0 ? Situation.NEXT_LOSS_MAY_STOP : Situation.NEXT_LOSS_STOPS, where(id -> true));
   }
 
   private Outcome leaderless() {
-    return voters.stream().flatMap(id -> survey.running(id).stream())
+    return voters.stream().filter(survey::runs).map(survey::report)
       .filter(report -> !report.leader().isEmpty() && survey.silent(report.leader())).findFirst()
-      .map(report -> about(ClusterHealthAssessment.LEADER_UNREACHABLE, report.id(), report.leader()))
+      .map(report -> about(Situation.LEADER_UNREACHABLE, report.id(), report.leader()))
       .orElseGet(this::halted);
   }
 
@@ -188,46 +191,47 @@ final class Verdict {
     } else if (!Quorum.of(configuration, counts)) {
       return withoutMajority();
     } else if (margin >= 0) {
-      return about(ClusterHealthAssessment.ELECTING);
+      return about(Situation.ELECTING);
     }
-    return voters.stream().filter(survey::machineFailed).flatMap(id -> survey.running(id).stream())
-      .min(Comparator.comparing(Report::needsNewDisk))
-      .map(report -> about(ClusterHealthAssessment.MACHINES_FAILED, report.id()))
-      .orElseGet(() -> advising(ClusterHealthAssessment.ONLY_WITNESSES, where(counts.negate())));
+    return voters.stream().filter(this::hasFailed).map(survey::report)
+      .min(Comparator.comparing(MemberReport::needsNewDisk))
+      .map(report -> about(Situation.MACHINES_FAILED, report.id()))
+      .orElseGet(() -> advising(Situation.ONLY_WITNESSES, where(counts.negate())));
   }
 
   private Outcome unconfirmed() {
     List<String> silent = voters.stream().filter(survey::silent).toList();
     if (silent.stream().anyMatch(survey::foreign)) {
-      return advising(ClusterHealthAssessment.PERHAPS_REPLACED, where(survey::foreign));
+      return advising(Situation.PERHAPS_REPLACED, where(survey::foreign));
     }
     return silent.stream().allMatch(survey::empty)
-      ? new Outcome(ClusterHealthAssessment.OTHERS_WITHOUT_DATA, silent, mostUrgent(where(survey::empty)))
-      : new Outcome(ClusterHealthAssessment.PERHAPS_CUT_OFF, silent, Optional.empty());
+      ? new Outcome(Situation.OTHERS_WITHOUT_DATA, silent, mostUrgent(where(survey::empty)))
+      : new Outcome(Situation.PERHAPS_CUT_OFF, silent, Optional.empty());
   }
 
   private Outcome withoutMajority() {
     List<String> missing = voters.stream().filter(counts.negate()).toList();
-    Optional<Report> uncopied = survey.leader().filter(leader -> leader.failedAt() > 0 && !leader.sendsSnapshot()
+    Optional<MemberReport> uncopied = survey.leader().filter(leader -> hasFailed(leader.id())
+      && leader.transfers().isEmpty()
       && Quorum.of(configuration, counts.or(id -> survey.lags(id) && survey.heard(id))));
     if (missing.stream().anyMatch(survey::foreign)) {
-      return advising(ClusterHealthAssessment.REPLACED, where(survey::foreign));
+      return advising(Situation.REPLACED, where(survey::foreign));
     } else if (uncopied.isPresent()) {
-      return about(ClusterHealthAssessment.FAILED_LEADER_NEEDED, uncopied.get().id());
+      return about(Situation.FAILED_LEADER_NEEDED, uncopied.get().id());
     } else if (Quorum.of(configuration, counts.or(this::willCount))) {
-      return advising(ClusterHealthAssessment.QUORUM_PREPARING, missing.stream().filter(this::willCount).toList());
+      return advising(Situation.QUORUM_PREPARING, missing.stream().filter(this::willCount).toList());
     }
     List<String> lacking = missing.stream().filter(id -> !willCount(id)).toList();
-    if (lacking.stream().anyMatch(id -> survey.running(id).isPresent())) {
-      return advising(ClusterHealthAssessment.TOO_FEW_CAN_STORE, lacking);
+    if (lacking.stream().anyMatch(survey::runs)) {
+      return advising(Situation.TOO_FEW_CAN_STORE, lacking);
     }
-    return new Outcome(ClusterHealthAssessment.NO_QUORUM, lacking,
+    return new Outcome(Situation.NO_QUORUM, lacking,
       where(id -> survey.condition(id) == Condition.DISK_FULL || survey.empty(id)).stream().findFirst());
   }
 
   /** True if the vote of that server will count as soon as the server has started, or has caught up. */
   private boolean willCount(String id) {
-    return (survey.starting(id) || advice(id) == OperatorAdvice.AWAIT_PHASE) && !survey.isReadReplica(id);
+    return (survey.starting(id) || advice(id).awaits() == Progress.PHASE) && !survey.isReadReplica(id);
   }
 
   /** True if the cluster would work with that server. With witnesses or two sets of voters, not any would do. */
@@ -243,28 +247,32 @@ final class Verdict {
   /** A majority is not enough: a voter with a working state machine must be left, too. */
   private int margin(Predicate<String> votes) {
     long machines = configuration.members().stream().filter(member -> member.role() == MemberRole.VOTER)
-      .map(Member::id).filter(id -> votes.test(id) && !survey.machineFailed(id) && !survey.appliesLate(id)
-        && survey.outvotedAt(id).isEmpty()).count();
+      .map(Member::id).filter(id -> votes.test(id) && !hasFailed(id) && !survey.appliesLate(id)
+        && !survey.has(id, HealthConditionKind.OUTVOTED)).count();
     return Math.min(Quorum.margin(configuration, votes), (int) machines - 1);
+  }
+
+  private boolean hasFailed(String id) {
+    return survey.has(id, HealthConditionKind.STATE_MACHINE_FAILED);
   }
 
   private List<String> where(Predicate<String> holds) {
     return advice.keySet().stream().filter(holds).toList();
   }
 
-  private static Outcome about(ClusterHealthAssessment situation, String... named) {
+  private static Outcome about(Situation situation, String... named) {
     return new Outcome(situation, List.of(named), Optional.empty());
   }
 
-  private Outcome advising(ClusterHealthAssessment situation, List<String> named) {
+  private Outcome advising(Situation situation, List<String> named) {
     return new Outcome(situation, named, mostUrgent(named));
   }
 
   /** The server with the most urgent advice. A lost vote comes first. */
   private Optional<String> mostUrgent(List<String> ids) {
-    return ids.stream().filter(id -> advice(id) != OperatorAdvice.NONE)
+    return ids.stream().filter(id -> !advice(id).equals(OperatorAdvice.NONE))
       .max(Comparator.comparing((String id) -> voters.contains(id) && !counts.test(id))
-        .thenComparing(id -> advice(id) != OperatorAdvice.AWAIT_PHASE).thenComparing(survey::condition)
+        .thenComparing(id -> advice(id).awaits() != Progress.PHASE).thenComparing(survey::condition)
         .thenComparing(survey::fragile));
   }
 }

@@ -3,7 +3,7 @@ package io.rafty.vertx.status;
 import io.rafty.vertx.status.ClusterStatus.Health;
 
 /** The state of a cluster, as one server sees it. {@link ClusterStatusText} has the sentences. */
-enum ClusterHealthAssessment {
+enum Situation {
 
   SELF_NOT_RUNNING(Health.UNKNOWN, "ask-another"),
   SELF_STARTING(Health.UNKNOWN, "wait"),
@@ -38,7 +38,7 @@ enum ClusterHealthAssessment {
   /** The recommended action, unless the advice for a particular server takes precedence. */
   final String action;
 
-  ClusterHealthAssessment(Health health, String action) {
+  Situation(Health health, String action) {
     this.health = health;
     this.action = action;
   }
