@@ -5,15 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.SourceFile;
-import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.status.ServerStatus.Condition;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -99,15 +95,5 @@ class DiagnosisTest {
     report.getJsonArray("conditions").add(JsonObject.of("kind", "quota-full", "detail", "the state is too large"));
     String title = Diagnosis.of(node.state(), Map.of("a", Future.succeededFuture(report))).toJson().getString("title");
     assertTrue(title.endsWith("Writes to a are refused"), title);
-  }
-
-  @Test
-  void theManualHasTheImpactOfEachKind() throws IOException {
-    String page = Files.readString(SourceFile.root().resolve("src-docs/monitoring.adoc"));
-    for (HealthConditionKind kind : HealthConditionKind.values()) {
-      String impact = List.of("", " attention", " margin").get(kind.impact().ordinal());
-      assertTrue(page.lines().anyMatch(line -> line.matches("[|][^|]*`" + kind.stableName() + "`[^|]*[|]" + impact
-        + " [|].*")), kind::name);
-    }
   }
 }

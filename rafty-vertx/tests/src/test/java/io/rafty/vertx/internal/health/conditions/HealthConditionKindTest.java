@@ -1,4 +1,4 @@
-package io.rafty.vertx.status;
+package io.rafty.vertx.internal.health.conditions;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,9 +9,9 @@ import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.SourceFile;
 import io.rafty.vertx.health.RaftHealth;
 import io.rafty.vertx.http.RaftRouter;
-import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.node.loop.LocalNode;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
@@ -19,6 +19,7 @@ import io.rafty.vertx.metrics.RaftMeters;
 import io.rafty.vertx.metrics.RaftMetersOptions;
 import io.rafty.vertx.page.ClusterPage;
 import io.rafty.vertx.sim.Journal;
+import io.rafty.vertx.status.Diagnosis;
 import io.rafty.vertx.tool.Program;
 import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.vertx.core.Future;
@@ -30,7 +31,9 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.healthchecks.Status;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.client.WebClient;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,16 +42,14 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks for each kind of condition that the exit code, the health check, the meters and the page agree with the
- * condition's impact.
+ * Checks for each kind of condition that the manual, the exit code, the health check, the meters and the page agree
+ * with the condition's impact. A new kind is covered without a change here.
  */
-@Tag("full")
-class ConditionsAgreeTest {
+class HealthConditionKindTest {
 
   private static final String HOST = "127.0.0.1";
   private static final Set<String> SENTENCES = Set.of("headline", "title", "next", "summary", "detail", "note");
@@ -60,8 +61,7 @@ class ConditionsAgreeTest {
   private RaftNode observer;
   private int port;
 
-  @BeforeEach
-  void start() {
+  private void start() {
     List<String> ids = List.of("a", "b", "c");
     InProcessPeers peers = InProcessPeers.create();
     // with these long timeouts, only a long pause of the machine could cause a second election
@@ -129,7 +129,19 @@ class ConditionsAgreeTest {
   }
 
   @Test
+  void theManualHasTheImpactOfEachKind() throws IOException {
+    String page = Files.readString(SourceFile.root().resolve("src-docs/monitoring.adoc"));
+    for (HealthConditionKind kind : HealthConditionKind.values()) {
+      String impact = List.of("", " attention", " margin").get(kind.impact().ordinal());
+      assertTrue(page.lines().anyMatch(line -> line.matches("[|][^|]*`" + kind.stableName() + "`[^|]*[|]" + impact
+        + " [|].*")), kind::name);
+    }
+  }
+
+  @Test
+  @Tag("full")
   void allReadersAgreeWithTheImpactOfAKindWhateverTheSentencesSay() {
+    start();
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     RaftMeters.create(observer, registry, new RaftMetersOptions().setPollInterval(100));
     WebClient client = WebClient.create(vertx);
@@ -154,7 +166,9 @@ class ConditionsAgreeTest {
   }
 
   @Test
+  @Tag("full")
   void aConditionOfAllServersFailsNoProbe() {
+    start();
     nodes.forEach(node -> ((LocalNode) node).keysFailing("the secret is too short"));
     until(() -> nodes.stream().allMatch(node -> node.conditions().stream()
       .anyMatch(HealthConditionKind.KEYS_FAILING::is)));
