@@ -49,9 +49,13 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, NodeReporter reporter
 
   @Override
   public Future<CommandResponse> command(CommandRequest request) {
-    Future<Buffer> answer = inbox.callForPeer(() -> request.kind() == CommandRequest.Kind.INSPECT
-      ? answer(PeerQuestion.read(request.body()), request.clusterId()).map(JsonObject::toBuffer)
-      : loopOf(request.clusterId()).commands().forwarded(request));
+    Future<Buffer> answer = inbox.callForPeer(() -> {
+      if (request.kind() == CommandRequest.Kind.INSPECT) {
+        return answer(PeerQuestion.read(request.body()), request.clusterId()).map(JsonObject::toBuffer);
+      }
+      NodeLoop loop = loopOf(request.clusterId());
+      return loop.commands().forwarded(request);
+    });
     return answer.map(CommandResponse::result).otherwise(CommandResponse::failure);
   }
 
