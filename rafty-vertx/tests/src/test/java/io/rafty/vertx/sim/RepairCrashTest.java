@@ -6,13 +6,22 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.internal.storage.Finding.Severity;
+import io.rafty.vertx.internal.storage.verify.FolderReport;
+import io.rafty.vertx.internal.storage.verify.Verifier;
+import io.rafty.vertx.log.Leftovers;
 import io.rafty.vertx.testkit.internal.SimDisk;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
@@ -38,6 +47,11 @@ class RepairCrashTest {
     if (SEEDS >= ENOUGH_SEEDS && Long.getLong("rafty.sim.seed") == null) {
       assertEquals(STAGES, struck, "the stages in which an outage has occurred");
     }
+  }
+
+  /** Plays one seed, for a planted bug. */
+  static void playSeed(long seed) {
+    new Run(seed, new HashSet<>()).play();
   }
 
   private static final class Run {
@@ -75,6 +89,7 @@ class RepairCrashTest {
       sendCommands(40);
       cluster.run(500);
       ServerId before = server.serverId();
+      long lastIndex = server.durableIndex();
       boolean isOrdered = random.nextInt(3) == 0;
       Map<String, Buffer> badFiles = isOrdered ? Map.of() : damage();
       Future<Void> begun = isOrdered ? cluster.server("b").node().repair(server.id()) : server.start();
@@ -90,6 +105,9 @@ class RepairCrashTest {
       awaitAllVoters();
       demand(isOrdered || !server.serverId().equals(before), "the server has kept its incarnation");
       badFiles.forEach(this::demandInQuarantine);
+      if (isOrdered && !server.serverId().equals(before)) {
+        demandRecoverable(before, lastIndex);
+      }
       for (SimServer each : cluster.servers()) {
         List<String> state = List.of(cluster.await(each.node().read(Buffer.buffer())).toString().split(" "));
         demand(state.containsAll(acknowledged) && Set.copyOf(state).size() == state.size(),
@@ -131,6 +149,32 @@ class RepairCrashTest {
       demand(files().entrySet().stream().anyMatch(file -> file.getKey().contains("aside-")
         && file.getKey().endsWith("/" + name) && file.getValue().equals(content)),
         name + " is not kept as it was: " + files().keySet());
+    }
+
+    /** "rafty recover can use them if they are intact": one quarantine folder must have all of the old data. */
+    private void demandRecoverable(ServerId owner, long lastIndex) {
+      Map<String, Buffer> files = files();
+      boolean isUsable = files.keySet().stream().filter(name -> name.matches("aside-\\d+/hard-state"))
+        .map(name -> verify(files, name.split("/")[0])).anyMatch(report -> report.worst() != Severity.DAMAGE
+          && report.hardState().server().equals(owner) && report.lastIndex() >= lastIndex);
+      demand(isUsable, "no quarantine folder can be recovered: " + files.keySet());
+    }
+
+    /** Reads a quarantine folder as {@code rafty recover} does. */
+    private static FolderReport verify(Map<String, Buffer> files, String folder) {
+      SimDisk log = new SimDisk(new SplittableRandom(0), new VirtualTime());
+      SimDisk snapshots = new SimDisk(new SplittableRandom(0), new VirtualTime());
+      files.forEach((path, content) -> {
+        if (path.contains(folder + "/")) {
+          (path.endsWith(".snapshot") ? snapshots : log)
+            .copy(Leftovers.diskWith(path.substring(path.lastIndexOf('/') + 1), content.getBytes()));
+        }
+      });
+      try {
+        return Verifier.verify(log, Optional.of(snapshots), "", Optional.empty(), Verifier.Mode.RECOVERY);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
 
     /** A supervisor restarts a server that has stopped because no leader has permitted its repair in time. */

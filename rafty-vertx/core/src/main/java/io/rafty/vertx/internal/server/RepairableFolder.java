@@ -1,9 +1,11 @@
 package io.rafty.vertx.internal.server;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.internal.node.repair.DataFolderRepairOperations;
 import io.rafty.vertx.internal.storage.StorageLocation;
+import io.rafty.vertx.internal.storage.segments.HardStateFile;
 import io.rafty.vertx.internal.storage.verify.OutvotedMark;
 import io.rafty.vertx.internal.storage.verify.Verifier;
 import io.rafty.vertx.log.Disk;
@@ -29,7 +31,8 @@ import java.util.stream.Stream;
 /**
  * A data folder whose files can be quarantined. They move to a new subfolder {@code aside-<number>}, which is then a
  * data folder itself. Snapshots on another disk move to a subfolder of that name in their own folder. The stage of the
- * repair, and the mark of outvoted data, are each stored as the name of an empty file.
+ * repair, the target of an unfinished move, and the mark of outvoted data, are each stored as the name of an empty
+ * file.
  */
 public final class RepairableFolder implements DataFolderRepairOperations {
 
@@ -67,6 +70,9 @@ public final class RepairableFolder implements DataFolderRepairOperations {
    * entries cannot be mistaken for a shorter log.
    */
   private static final Pattern HARD_STATE = Pattern.compile("rafty-applied|hard-state(-copy)?");
+  private static final Pattern APPLIED = Pattern.compile("rafty-applied");
+  /** Precedes the name of the quarantine folder in the mark of a move. */
+  private static final String MOVING_TO = "moving-to-";
   private static final Pattern ENTRIES = Pattern.compile("\\d{19}\\.log");
   private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}-\\d{19}\\.snapshot");
 
@@ -75,6 +81,8 @@ public final class RepairableFolder implements DataFolderRepairOperations {
   private final RepairSpaceReservations space;
   /** True once the old files have been moved, so that the files in the folder belong to the new copy. */
   private volatile boolean moved;
+  /** True while a repair holds a quarantine folder. */
+  private volatile boolean isQuarantining;
 
   public RepairableFolder(Disks disks, Supplier<Log> logs, RepairSpaceReservations space) {
     this.space = space;
@@ -116,6 +124,9 @@ public final class RepairableFolder implements DataFolderRepairOperations {
     Disk disk = disks.at("");
     return disks.run(disk, () -> {
       Stage now = stageOf(disk);
+      if (now != Stage.MOVING || next != Stage.MOVING || !isQuarantining) {
+        forgetMove(disk);
+      }
       if (now == next) {
         return next;
       } else if (now == Stage.NONE) {
@@ -128,6 +139,33 @@ public final class RepairableFolder implements DataFolderRepairOperations {
       disk.syncFolder();
       return next;
     }).mapEmpty();
+  }
+
+  /** Deletes the mark of a move, so that no later repair adds its files to that quarantine folder. */
+  private static void forgetMove(Disk disk) throws IOException {
+    for (String name : disk.list()) {
+      if (name.startsWith(MOVING_TO)) {
+        disk.delete(name);
+        disk.syncFolder();
+      }
+    }
+  }
+
+  /** The quarantine folder that an interrupted move has given the hard state. The other files belong there too. */
+  private static Optional<String> unfinishedMove(Disk disk) throws IOException {
+    List<String> names = disk.list();
+    Optional<String> target = names.stream().filter(name -> name.startsWith(MOVING_TO)).findFirst()
+      .map(name -> name.substring(MOVING_TO.length()));
+    if (target.isEmpty() || stageOf(disk) != Stage.MOVING) {
+      return Optional.empty();
+    }
+    try {
+      // a start has created a new hard state if only snapshots were left
+      return names.stream().noneMatch(HardStateFile.NAMES::contains) || HardStateFile.find(disk).hardState().fresh()
+        ? target : Optional.empty();
+    } catch (CorruptLogException stillTheOldHardState) {
+      return Optional.empty();
+    }
   }
 
   @Override
@@ -188,11 +226,15 @@ public final class RepairableFolder implements DataFolderRepairOperations {
   public Future<QuarantineFolder> aside() {
     Disk disk = disks.at("");
     Disk snapshots = disks.at(SNAPSHOTS);
-    Supplier<Future<Void>> close = () -> Future.join(disk.close(), snapshots.close()).mapEmpty();
+    Supplier<Future<Void>> close = () -> {
+      isQuarantining = false;
+      return Future.join(disk.close(), snapshots.close()).mapEmpty();
+    };
     return disks.<QuarantineFolder>run(disk, () -> {
       disk.lock();
       snapshots.lock();
-      return new Subfolder(disk, snapshots, nextAside(disk, snapshots), disks.canMoveSnapshotsUp(), close);
+      isQuarantining = true;
+      return new Subfolder(disk, snapshots, close);
     }).recover(cause -> close.get().transform(closed -> Future.failedFuture(cause)));
   }
 
@@ -266,14 +308,18 @@ public final class RepairableFolder implements DataFolderRepairOperations {
     private final Disk log;
     private final Disk snapshots;
     private final String name;
+    private final boolean resumes;
     private final boolean snapshotsMoveUp;
     private final Supplier<Future<Void>> close;
 
-    private Subfolder(Disk log, Disk snapshots, String name, boolean snapshotsMoveUp, Supplier<Future<Void>> close) {
+    /** Chooses the folder. Blocks. */
+    private Subfolder(Disk log, Disk snapshots, Supplier<Future<Void>> close) throws IOException {
+      Optional<String> unfinished = unfinishedMove(log);
       this.log = log;
       this.snapshots = snapshots;
-      this.name = name;
-      this.snapshotsMoveUp = snapshotsMoveUp;
+      this.name = unfinished.orElse(nextAside(log, snapshots));
+      this.resumes = unfinished.isPresent();
+      this.snapshotsMoveUp = disks.canMoveSnapshotsUp();
       this.close = close;
     }
 
@@ -289,7 +335,7 @@ public final class RepairableFolder implements DataFolderRepairOperations {
 
     @Override
     public Future<Void> move() {
-      return move(log, HARD_STATE, name).compose(done -> move(log, ENTRIES, name))
+      return disks.run(log, this::moveHardState).compose(done -> move(log, ENTRIES, name))
         .compose(done -> move(log, OutvotedMark.NAME, name))
         .compose(done -> move(snapshots, SNAPSHOT, snapshotsAside(name, snapshotsMoveUp)))
         .onSuccess(done -> {
@@ -298,16 +344,28 @@ public final class RepairableFolder implements DataFolderRepairOperations {
         });
     }
 
+    private String moveHardState() throws IOException {
+      if (resumes) {
+        return moveNow(log, APPLIED, name);
+      }
+      forgetMove(log);
+      log.open(MOVING_TO + name).close();
+      log.syncFolder();
+      return moveNow(log, HARD_STATE, name);
+    }
+
     private Future<Void> move(Disk from, Pattern files, String to) {
-      return disks.run(from, () -> {
-        for (String file : from.list()) {
-          if (files.matcher(file).matches()) {
-            from.rename(file, to + "/" + file);
-          }
+      return disks.run(from, () -> moveNow(from, files, to)).mapEmpty();
+    }
+
+    private static String moveNow(Disk from, Pattern files, String to) throws IOException {
+      for (String file : from.list()) {
+        if (files.matcher(file).matches()) {
+          from.rename(file, to + "/" + file);
         }
-        from.syncFolder();
-        return to;
-      }).mapEmpty();
+      }
+      from.syncFolder();
+      return to;
     }
 
     @Override
