@@ -1,8 +1,10 @@
 package io.rafty.vertx.service.internal.state;
 
+import com.fasterxml.jackson.core.JsonToken;
 import io.rafty.vertx.service.internal.json.Json;
 import io.rafty.vertx.service.internal.json.TypeSerializer;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -181,13 +183,39 @@ public final class CollectionTraversal {
     lastKey = decodeKey(last);
   }
 
-  /** Continues after a position. */
+  /**
+   * Continues after a position. The keys may have gained a field or a wider type meanwhile, which does not change their
+   * order. Such a change cannot be taken back, so it must not stop the migration.
+   */
   public void resumeAfter(String json) {
     position = collection instanceof StoredMap ? decodeKey(json) : Integer.valueOf(json);
-    if (!position().equals(json)) {
+    String current = position();
+    if (!current.equals(json) && !keepsFields(fieldNames(json), fieldNames(current))) {
       throw new UnstorableException("the fields of the keys of " + field() + " have changed, and with them the order of"
-        + " its elements: deploy a version with the old keys until the migration has ended");
+        + " its elements: deploy a version that has the old fields in their old order, until the migration has ended");
     }
+  }
+
+  /** True if the new names contain the old names in the same order. */
+  private static boolean keepsFields(List<String> before, List<String> after) {
+    int kept = 0;
+    for (String name : after) {
+      kept += kept < before.size() && before.get(kept).equals(name) ? 1 : 0;
+    }
+    return kept == before.size();
+  }
+
+  private static List<String> fieldNames(String json) {
+    List<String> names = new ArrayList<>();
+    Json.read(List.of(json.getBytes(StandardCharsets.UTF_8)), in -> {
+      while (in.nextToken() != null) {
+        if (in.currentToken() == JsonToken.FIELD_NAME) {
+          names.add(in.currentName());
+        }
+      }
+      return names;
+    });
+    return names;
   }
 
   private String field() {
