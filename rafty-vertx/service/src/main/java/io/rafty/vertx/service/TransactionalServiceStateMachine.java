@@ -737,8 +737,9 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
       return Future.succeededFuture();
     }
     return Future.failedFuture(failure instanceof UnknownJsonNameException
-      ? new IllegalArgumentException(Failures.message(failure) + ". " + IncompatibleCodeException.OLD_DATA, failure)
-      : failure);
+      ? new IllegalArgumentException(Failures.message(failure) + ". If this server already runs the newest version,"
+        + " upgrade no other server, but put back what that version has renamed or removed. "
+        + IncompatibleCodeException.OLD_DATA, failure) : failure);
   }
 
   /** Validates a command on the leader, before it is logged. An accepted command means the same in later versions. */
