@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Deploys correct and faulty lists of migrations while the leadership moves, servers crash and commands go on. Each
  * element must be converted once. A faulty deploy must be rejected, and the previous code must then start again.
+ * Each {@link DeployMistake} in migrations, backfills and versions must also have a way out.
  */
 @Simulated
 @Tag("full")
@@ -56,6 +58,27 @@ class RandomMigrationDeploysTest {
       play(each);
       shop.assertConverted(made);
     }
+  }
+
+  static Stream<DeployMistake> mistakes() {
+    return Stream.of(MigrationMistakes.all(), UnfinishedMigrationMistakes.all()).flatMap(List::stream);
+  }
+
+  @ParameterizedTest
+  @MethodSource("mistakes")
+  void anOperatorWhoFollowsTheMessagesGetsAWorkingCluster(DeployMistake mistake) {
+    mistake.assertAdviceHelps();
+  }
+
+  @ParameterizedTest
+  @MethodSource("mistakes")
+  void aDeploymentThatHasReachedNoNewVersionCanBeRolledBack(DeployMistake mistake) {
+    mistake.assertRollbackHelps();
+  }
+
+  /** Plays one mistake, for a planted bug. */
+  static void playMistake(String name) {
+    mistakes().filter(each -> each.name().equals(name)).forEach(DeployMistake::assertAdviceHelps);
   }
 
   private void play(Deploy deploy) {

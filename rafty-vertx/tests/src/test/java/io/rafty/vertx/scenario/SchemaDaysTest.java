@@ -14,6 +14,7 @@ import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.invariant.NoAlarm;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +24,15 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Servers restart with one of two releases at random, among crashes and partitions. Afterwards, a full deployment or a
  * rollback must give a working cluster that has every acknowledged command. Run more seeds with
- * {@code -Drafty.sim.schema.seeds=500}.
+ * {@code -Drafty.sim.schema.seeds=500}. Each {@link DeployMistake} in types, indexes, timers and events must also have
+ * a way out ({@code -Drafty.sim.deploy.seeds=N}).
  */
 @Simulated
 class SchemaDaysTest {
@@ -226,5 +229,32 @@ class SchemaDaysTest {
     });
     List<String> names = finish(INDEXING, new Names());
     assertEquals(Set.copyOf(names).size(), names.size(), names::toString);
+  }
+
+  static Stream<DeployMistake> mistakes() {
+    return Stream.of(FieldMistakes.all(), KeyMistakes.all(), StoredValueMistakes.all(), PendingWorkMistakes.all())
+      .flatMap(List::stream);
+  }
+
+  @ParameterizedTest
+  @MethodSource("mistakes")
+  @Tag("full")
+  void anOperatorWhoFollowsTheMessagesGetsAWorkingCluster(DeployMistake mistake) {
+    mistake.assertAdviceHelps();
+  }
+
+  @ParameterizedTest
+  @MethodSource("mistakes")
+  @Tag("full")
+  void aDeploymentThatHasReachedNoNewVersionCanBeRolledBack(DeployMistake mistake) {
+    mistake.assertRollbackHelps();
+  }
+
+  @Test
+  void eachMessageHasAMistakeThatProvokesIt() {
+    Set<DeployMessage> missing = EnumSet.allOf(DeployMessage.class);
+    Stream.concat(mistakes(), RandomMigrationDeploysTest.mistakes())
+      .forEach(each -> missing.removeAll(each.messages()));
+    assertEquals(DeployMessage.OF_KOTLIN, missing);
   }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** The production code, in an environment in which some methods are replaced. */
-interface ChangedEnv extends Nodes, Plant {
+public interface ChangedEnv extends Nodes, Plant {
 
   /** Returns the environment with the named methods replaced. Each replacement receives the arguments of the call. */
   static Env with(Env env, Map<String, Function<Object[], Object>> methods) {
