@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 class PromisesTest {
 
   private static final Path LIBRARY = SourceFile.root().resolve("rafty-vertx");
-  private static final String NONE = "none";
 
   /** One column of all tables in a file, without their heads. */
   private static List<String> column(Path file, int number) throws IOException {
@@ -34,7 +33,7 @@ class PromisesTest {
   private static void assertKnown(int column, Set<String> known) throws IOException {
     List<String> named = column(LIBRARY.resolve("tests/PROMISES.md"), column);
     assertFalse(named.isEmpty());
-    assertEquals(List.of(), named.stream().filter(name -> !name.equals(NONE) && !known.contains(name)).toList(),
+    assertEquals(List.of(), named.stream().filter(name -> !known.contains(name)).toList(),
       "correct these names in PROMISES.md");
   }
 

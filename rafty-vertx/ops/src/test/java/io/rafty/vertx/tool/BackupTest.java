@@ -184,6 +184,7 @@ class BackupTest {
         request.response().end(new JsonObject().put("a", "b".repeat(1000)).toBuffer())).listen(0, "127.0.0.1"));
       Program nonsense = Program.run("backup", "127.0.0.1:" + lying.actualPort(), temp.resolve("a"));
       assertTrue(nonsense.ends(ExitCode.UNAVAILABLE).err().contains("not a backup"), nonsense::toString);
+      assertFalse(Files.exists(temp.resolve("a")), "the file has appeared");
       HttpServer silent = await(servers.vertx().createHttpServer().requestHandler(request -> { })
         .listen(0, "127.0.0.1"));
       Program.run("backup", "127.0.0.1:" + silent.actualPort(), temp.resolve("a"), "--timeout", "1")

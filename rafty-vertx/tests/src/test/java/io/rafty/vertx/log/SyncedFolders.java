@@ -15,10 +15,13 @@ import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.rafty.vertx.tool.Program;
+import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -42,9 +45,10 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 
 /**
- * Checks the stores on a real file system, using the calls that the JDK's flight recorder sees. Whenever a store
- * reports something as durable, it must have synced each file that it wrote, and each folder in which it created or
- * renamed a file. The recorder of JDK 25 misses writes at a position, so a changed content counts as a write too.
+ * Checks the stores and {@code rafty backup} on a real file system, using the calls that the JDK's flight recorder
+ * sees. Whenever a store reports something as durable, it must have synced each file that it wrote, and each folder in
+ * which it created or renamed a file. The recorder of JDK 25 misses writes at a position, so a changed content counts
+ * as a write too.
  */
 public final class SyncedFolders implements Consumer<Path> {
 
@@ -74,6 +78,7 @@ public final class SyncedFolders implements Consumer<Path> {
       recording.start();
       log(FileLog.create(vertx, data.resolve("new/nested/log").toString(), 4096));
       snapshot(FileSnapshots.create(vertx, data.resolve("snapshots").toString()));
+      backup(vertx);
       groups(vertx.createSharedWorkerExecutor("disks", 1));
       folder(vertx, Files.createDirectory(folder.resolve("source")));
       recording.stop();
@@ -107,6 +112,16 @@ public final class SyncedFolders implements Consumer<Path> {
     await(writer.write(Buffer.buffer("state")));
     durable("a snapshot", writer.commit());
     await(store.close());
+  }
+
+  /** A backup has the format of a snapshot file, so a server that sends such a file stands for the cluster. */
+  private void backup(Vertx vertx) throws IOException {
+    Buffer snapshot = Buffer.buffer(contents.entrySet().stream()
+      .filter(file -> file.getKey().toString().endsWith(".snapshot")).findFirst().orElseThrow().getValue());
+    HttpServer server = await(vertx.createHttpServer().requestHandler(request -> request.response().end(snapshot))
+      .listen(0, "127.0.0.1"));
+    Program.run("backup", "127.0.0.1:" + server.actualPort(), data.resolve("monday.backup")).ends(ExitCode.OK);
+    durable("a backup", Future.succeededFuture());
   }
 
   private void groups(WorkerExecutor worker) throws IOException {

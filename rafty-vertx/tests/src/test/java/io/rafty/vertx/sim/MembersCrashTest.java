@@ -37,6 +37,11 @@ class MembersCrashTest {
     assertTrue(jointOutages.get() > 0 || SEEDS < ENOUGH_SEEDS, "no outage has met a joint configuration");
   }
 
+  /** Plays one seed, for a planted bug. */
+  static void playSeed(long seed) {
+    new Run(seed).play();
+  }
+
   private record Attempt(MembershipChange change, Future<Configuration> outcome) {
   }
 

@@ -25,4 +25,9 @@ class PressureTest {
       }
     });
   }
+
+  /** Plays one seed, for a planted bug. */
+  static void playSeed(long seed) {
+    SimRun.underPressure(seed).run();
+  }
 }

@@ -38,6 +38,11 @@ class StoppedDamageTest {
     Seeds.check("StoppedDamageTest", Depth.of("rafty.sim.repair.seeds", 8, 200), seed -> new Run(seed).playTwo());
   }
 
+  /** Plays one seed, for a planted bug. */
+  static void playSeed(long seed) {
+    new Run(seed).play();
+  }
+
   private static final class Run {
 
     private final SimCluster cluster;

@@ -13,6 +13,8 @@ final class FloodMutations {
     new UnitTestTrial("internal/node/commands/RandomRequestsTest", "eachCallerIsToldTheTruthDuringOutages",
       TrueOutcomes.NAME);
   private static final String TABLE = "node/commands/RequestTable";
+  private static final UnitTestTrial DEADLINES = new UnitTestTrial("internal/node/commands/RandomRequestsTest",
+    "eachCallerIsToldTheTruthInTime", "requests end");
 
   private FloodMutations() {
   }
@@ -35,6 +37,8 @@ final class FloodMutations {
       Mutation.edit("An unanswered command is rejected when its connection fails", "Guarantees", "node/peers/Peers",
         "new UnknownOutcomeException(\"the connection to the leader",
         "new RejectedException(Reason.NO_LEADER, \"the connection to the leader", TrueOutcomes.NAME)
-        .by(FloodRun::runWithLostLeaders));
+        .by(FloodRun::runWithLostLeaders),
+      DEADLINES.catches("A command waits a second timeout for the leader's response", "node/commands/RequestTable",
+        "mayRepeat ? 0 : options.getHeartbeatInterval()", "mayRepeat ? 0 : options.getRequestTimeout()"));
   }
 }

@@ -13,6 +13,8 @@ final class GroupMutations {
 
   private static final String LEASES = "Dissertation 6.4.1";
   private static final String DEPOSED = "deposed leaders";
+  private static final UnitTestTrial REGISTRY = new UnitTestTrial("internal/groups/RegistryCrashTest",
+    "aDurableEntrySurvivesAllCrashesAndLeftovers", "a deleted group stays deleted");
 
   private GroupMutations() {
   }
@@ -42,7 +44,9 @@ final class GroupMutations {
       edit("The last server waits for its witness to take over", "Servers that come and go", "protocol/members/Leaving",
         "member.role().witnesses()", "false", "liveness").by(Exodus::run),
       edit("A late acknowledgement from a lost disk counts for the new one", "Dissertation 11.7.2",
-        "protocol/raft/Followers", ".filter(each -> each.server().equals(server))", "", "acknowledgements").by(FUZZER));
+        "protocol/raft/Followers", ".filter(each -> each.server().equals(server))", "", "acknowledgements").by(FUZZER),
+      REGISTRY.catches("The new file of the registry of groups is not synced into its folder", "groups/RegistryFile",
+        "if (first) {", "if (false) {"));
   }
 
   private static Mutation last(String name, String text, String instead) {

@@ -18,6 +18,10 @@ final class KeyMutations {
   private static final UnitTestTrial MODEL =
     new UnitTestTrial("internal/session/KeyDigestsTest", "aKeyIsKnownForItsTimeoutAndLittleLonger",
       "keys are remembered");
+  private static final UnitTestTrial REUSE = new UnitTestTrial("scenario/ReusedKeyTest",
+    "ofTwoConcurrentCommandsWithTheSameKeyOneIsRejected", "a reused key is rejected");
+  private static final UnitTestTrial SCOPES =
+    new UnitTestTrial("sim/KeyScopeUpgradeTest", "noRetryIsAppliedTwice", "each user has its own keys");
 
   private KeyMutations() {
   }
@@ -57,7 +61,11 @@ final class KeyMutations {
       MODEL.catches("Digests expire without a trace", "session/SessionTable",
         "Math.max(forgotten, digests.expire(time))", "Math.max(forgotten, 0 * digests.expire(time))"),
       MODEL.catches("Digests with a long timeout hold up the others", "session/KeyDigests",
-        "Long.highestOneBit(timeout)", "0"));
+        "Long.highestOneBit(timeout)", "0"),
+      REUSE.catches("A key with other bytes gets the result of the first command", "session/SessionMachine",
+        "reused(known.get(), index)", "before.get()"),
+      SCOPES.catches("All users share their keys", "node/commands/RequestTable", "ofKey(command.scopedKey())",
+        "ofKey(command.key())"));
   }
 
   private static Mutation underFaults(String name, String file, String text, String instead, String... caught) {

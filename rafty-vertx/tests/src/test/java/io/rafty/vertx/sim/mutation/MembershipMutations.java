@@ -13,6 +13,7 @@ final class MembershipMutations {
     "|| health.isAlive(id);", "|| health.mayBeAlive(id);");
   private static final Edit NOT_ASKED = new Edit("protocol/members/Reconfiguration",
     "pending.change.force() || rules.answerRollCall(target, leader)", "target != null");
+  private static final UnitTestTrial OUTAGES = new UnitTestTrial("sim/MembersCrashTest", "playSeed", "true changes");
 
   private MembershipMutations() {
   }
@@ -72,7 +73,13 @@ final class MembershipMutations {
       edit("A server that hears its leader votes for others", "Dissertation 4.2.3", "protocol/RaftCore",
         "if ((leadership.isPresent() || electionTimer.hasLeader()) && !request.leadershipTransfer()) {",
         "if (request.term() < 0) {", "leader stickiness")
-        .by(OperatorScripts::deaf));
+        .by(OperatorScripts::deaf),
+      OUTAGES.catches("A change removes its members one at a time", "protocol/members/Reconfiguration",
+        "pending.entry = rules.changeTo(target, leader);",
+        "List<String> left = pending.change.remove().stream()"
+          + ".filter(id -> replica.configuration().member(id).isPresent()).sorted().toList();"
+          + " if (left.size() < 2) { pending.entry = rules.changeTo(target, leader); }"
+          + " else { rules.changeTo(target(MembershipChange.NONE.removing(left.get(0)), leader), leader); }"));
   }
 
   /** Planted bugs with servers that join unasked. */

@@ -24,7 +24,8 @@ class MutationTest {
       PlacementMutations.all(), ServiceMutations.all(),
       FieldRunMutations.all(), TransportMutations.all(), AdviceMutations.all(), LoadMutations.all(),
       FloodMutations.all(), IndexMutations.all(), DivergenceMutations.all(), KeyMutations.all(),
-      HiddenWriteMutations.all(), RestoreMutations.all(), RequestMutations.all(), BatchMutations.all())
+      HiddenWriteMutations.all(), RestoreMutations.all(), RequestMutations.all(), BatchMutations.all(),
+      RepairMutations.all())
       .flatMap(List::stream).toList());
 
   @Test

@@ -9,6 +9,7 @@ import java.util.List;
 final class ReadMutations {
 
   private static final String STALE = "linearizability";
+  private static final UnitTestTrial PRESSURE = new UnitTestTrial("sim/PressureTest", "playSeed", "whole changes");
 
   private ReadMutations() {
   }
@@ -57,6 +58,11 @@ final class ReadMutations {
         new MutatedSources.Edit("protocol/raft/ElectionTimer",
           "(replica.options().isLeaseReads() || !replica.leaderId().isEmpty() && !doubtful)",
           "(replica.options().isLeaseReads() || !replica.leaderId().isEmpty()) && !doubtful")), STALE)
-        .by(ReadScript::run));
+        .by(ReadScript::run),
+      PRESSURE.catches("A local read sees a command that is half applied", "node/reads/Reads",
+        "await(List.of(read), localIndex);",
+        "if (localIndex == UNKNOWN || !applying) { await(List.of(read), localIndex); } else {"
+          + " return context.machines().named(name).query(commands.timeForQueries(), query)"
+          + ".andThen(seen -> await(List.of(read), localIndex)); }"));
   }
 }

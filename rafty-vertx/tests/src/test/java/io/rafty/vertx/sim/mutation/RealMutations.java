@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -30,35 +29,13 @@ final class RealMutations {
     sync("A restored file is not synced", "storage/folders/FolderSnapshotFiles", "    file.force(false);\n", ""),
     sync("A restored folder is not synced", "storage/folders/FolderSnapshotFiles", "channel.force(true);",
       "channel.size();"),
+    sync("The file of a backup is not synced", "tool/backup/Download", "      }\n      file.force();\n", "      }\n"),
+    sync("The name of a backup is not synced", "tool/backup/Download", "disk.syncFolder();", ""),
     bug("A node reads a clock that can be set", new MutatedSources.Edit("node/VertxEnv",
       "TimeUnit.NANOSECONDS.toMillis(nanos())", "System.currentTimeMillis()"), SteadyClock.class, SteadyClock.STEADY),
     pulse("The heartbeat that groups share beats once", "RaftGroups", "      repeat(pulse);\n", ""),
     pulse("The heartbeat that groups share wakes none of them", "RaftGroups", "silentServer + GroupName.path(name)",
       "silentServer")));
-
-  /** Loads the whole library again with the mutated classes, together with the tests that must catch the bug. */
-  private static final class Loader extends ClassLoader {
-
-    private final Map<String, byte[]> mutated;
-
-    Loader(Map<String, byte[]> mutated) {
-      super(RealMutations.class.getClassLoader());
-      this.mutated = mutated;
-    }
-
-    @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      if (!name.startsWith("io.rafty.") || name.equals(Violation.class.getName())) {
-        return super.loadClass(name, resolve);
-      }
-      Class<?> loaded = findLoadedClass(name);
-      if (loaded != null) {
-        return loaded;
-      }
-      byte[] bytes = mutated.containsKey(name) ? mutated.get(name) : MutantLoader.original(name);
-      return defineClass(name, bytes, 0, bytes.length);
-    }
-  }
 
   private RealMutations() {
   }
@@ -76,8 +53,8 @@ final class RealMutations {
     MutatedSources.edited(List.of(edit));
     return new Mutation(name, "The real world", () -> () -> Plant.NONE, (seed, plant) -> {
       try {
-        Object mutant = new Loader(MutatedSources.compile(List.of(edit))).loadClass(judge.getName()).getConstructor()
-          .newInstance();
+        Object mutant = new LibraryLoader(MutatedSources.compile(List.of(edit))).loadClass(judge.getName())
+          .getConstructor().newInstance();
         Consumer.class.getMethod("accept", Object.class)
           .invoke(mutant, Files.createTempDirectory(Path.of("target").toAbsolutePath(), "planted"));
       } catch (ReflectiveOperationException | IOException e) {

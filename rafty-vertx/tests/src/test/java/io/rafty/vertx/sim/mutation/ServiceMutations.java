@@ -19,12 +19,57 @@ final class ServiceMutations {
   private static final String TRACKER = "service/EventConsumerTracker";
   private static final Trial BACKGROUND = withMutatedService(BackgroundRun.class);
   private static final Trial EXHAUSTION = withMutatedService(ExhaustionRun.class);
+  private static final UnitTestTrial MODEL =
+    new UnitTestTrial("service/RandomTransactionsTest", "allServersEqualTheModel", "all servers equal the model");
+  private static final UnitTestTrial QUOTA = new UnitTestTrial("scenario/ProgressAtLimitsTest",
+    "eachKindOfWorkEndsAtEachLimit", "work ends at each limit", List.of("COMMAND", "QUOTA"));
+  private static final UnitTestTrial OUTAGES = new UnitTestTrial("scenario/ServiceMigrationCrashTest",
+    "anInterruptedMigrationConvertsEachElementOnce", "each element is converted once");
+  private static final UnitTestTrial LOCKS = new UnitTestTrial("scenario/ServiceDaysTest",
+    "aMigrationLocksWhatItHasModifiedAndANewConsumerGetsItsEvents",
+    "a migration locks its source, its new fields and what it has modified");
+  private static final UnitTestTrial VERSIONS = new UnitTestTrial("scenario/VersionsTest",
+    "theVersionRisesWithTheLastServerAndIsKnownWhileAServerIsDown", "all members have a reached version");
+  private static final UnitTestTrial ROLLBACKS =
+    new UnitTestTrial("scenario/SchemaDaysTest", "aChangedTypeCanAlwaysBeRolledBack", "a rollback finds its data");
+  private static final UnitTestTrial MESSAGES = new UnitTestTrial("scenario/RandomMigrationDeploysTest", "playMistake",
+    "each message has a way out", List.of("a key gains a field during a migration"));
+  private static final UnitTestTrial BACKFILLS = new UnitTestTrial("scenario/BackfillDaysTest",
+    "eachEntryThatExistsThroughoutIsVisitedOnce", "all entries are filled once a backfill has ended");
+  private static final UnitTestTrial GUARDS = new UnitTestTrial("scenario/WholeCommandsTest",
+    "theStateIsThatOfAModelWhichRunsEachCommandWhole", "commands are whole");
 
   private ServiceMutations() {
   }
 
   static List<Mutation> all() {
-    return Stream.concat(ofTransactions().stream(), ofConsumers().stream()).toList();
+    return Stream.of(ofTransactions(), ofHandlers(), ofConsumers(), ofDeployments()).flatMap(List::stream).toList();
+  }
+
+  private static List<Mutation> ofHandlers() {
+    return List.of(
+      MODEL.catches("A handler that throws keeps its writes", "service/LeaderCommandExecutor",
+        "store.abort(transaction.mark());", "store.abort(store.mark());"),
+      QUOTA.catches("A full state rejects deletions", "service/TransactionAdmission",
+        "store.grows(transaction.mark, otherBytes, exhausted)", "true"));
+  }
+
+  private static List<Mutation> ofDeployments() {
+    return List.of(
+      OUTAGES.catches("A new leader begins a migration again", "service/StateMigrationRunner",
+        "= open(store, version, running);", "= open(store, version, running.filter(any -> lastCursor.isPresent()));"),
+      LOCKS.catches("A migration does not lock what it has changed", "service/StateMigrationRunner",
+        "locked.addAll(store.locks().writtenSince(mark));", ""),
+      VERSIONS.catches("A version is reached without a silent member", "node/machine/StateMachineUpgradeDetector",
+        ".orElse(!ignoresSilent)", ".orElse(false)"),
+      ROLLBACKS.catches("A changed type is accepted", "service/json/SchemaComparison",
+        "conflict(place, changedType(field), CHANGE_OF_TYPE);", ""),
+      MESSAGES.catches("A migration cannot continue once its keys have gained a field",
+        "service/state/CollectionTraversal", " && !keepsFields(fieldNames(json), fieldNames(current))", ""),
+      BACKFILLS.catches("A backfill skips its last entry", "service/state/CollectionTraversal",
+        "compare(key, lastKey) <= 0 ?", "compare(key, lastKey) < 0 ?"),
+      GUARDS.catches("A value in a new field is dropped until its version is reached", "service/json/ObjectSerializer",
+        "throw new UnreachedVersionException(\"stores \" + part.label, part.since);", ""));
   }
 
   private static List<Mutation> ofConsumers() {

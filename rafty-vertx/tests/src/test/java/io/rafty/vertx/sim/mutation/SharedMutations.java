@@ -13,6 +13,8 @@ final class SharedMutations {
   static final Trial CLIENTS = (seed, plant) -> new SharedRun(seed, plant).brief().withoutReference()
     .run();
   private static final Trial REPLICAS = (seed, plant) -> new SharedRun(seed, plant).brief().run();
+  private static final UnitTestTrial JOBS = new UnitTestTrial("sim/PeriodicJobSimulationTest",
+    "theRulesHoldUnderFaultsAndDeployments", "one period apart");
 
   private SharedMutations() {
   }
@@ -97,7 +99,9 @@ final class SharedMutations {
       seen("An entry goes after half its time", "Time to live", "state/Maps",
         "common.time() + put.ttl();", "common.time() + put.ttl() / 2;", "time to live"),
       seen("The leader brings the time too late", "Time to live", "SharedStateMachine",
-        "new Alarm(Math.max(due,", "new Alarm(Math.max(due + 400,", "time to live"));
+        "new Alarm(Math.max(due,", "new Alarm(Math.max(due + 400,", "time to live"),
+      JOBS.catches("A job runs again before its period has passed", "shared/jobs/PeriodTrigger",
+        "encode(), periodMillis)", "encode(), periodMillis * 9 / 10)"));
   }
 
   private static List<Mutation> watches() {

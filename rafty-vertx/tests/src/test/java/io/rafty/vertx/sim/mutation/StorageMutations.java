@@ -8,6 +8,11 @@ import java.util.List;
 /** Faults of the disk, and planted bugs in how it is used. */
 final class StorageMutations {
 
+  private static final UnitTestTrial ERASURE = new UnitTestTrial("sim/ErasureTest",
+    "anIdleClusterErasesInTimeAndBecomesIdleAgain", "deleted data is erased", List.of("SERVICE"));
+  private static final UnitTestTrial RELEASE = new UnitTestTrial("release/ReleasedDataTest", "theLastReleaseOpensWhole",
+    "released data opens", List.of("f0f00534", "transactions"));
+
   private StorageMutations() {
   }
 
@@ -28,6 +33,10 @@ final class StorageMutations {
         "    disk.forceBoth(file, copy);\n    newest = record;", "    newest = record;", "durability"),
       edit("Checksums of entries are not compared", "Figure 2", "storage/segments/SegmentReader",
         "    return load(offset, size) && crc == crc(offset, size);", "    return load(offset, size) && crc != 0;",
-        "state machine safety", "durability", "fail stop"));
+        "state machine safety", "durability", "fail stop"),
+      ERASURE.catches("An erasure keeps old files of the log for reuse", "storage/segments/Storage",
+        "reusesFiles = false;", "if (reusesFiles) { return List.of(); }"),
+      RELEASE.catches("The file of the hard state gets another layout", "storage/segments/HardStateFile",
+        "SIZE = SLOT + StateRecord.SIZE;", "SIZE = SLOT + 2 * StateRecord.SIZE;"));
   }
 }
