@@ -5,7 +5,6 @@ import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.internal.node.repair.DataFolderRepairOperations;
 import io.rafty.vertx.internal.storage.StorageLocation;
-import io.rafty.vertx.internal.storage.segments.HardStateFile;
 import io.rafty.vertx.internal.storage.verify.OutvotedMark;
 import io.rafty.vertx.internal.storage.verify.Verifier;
 import io.rafty.vertx.log.Disk;
@@ -160,9 +159,9 @@ public final class RepairableFolder implements DataFolderRepairOperations {
       return Optional.empty();
     }
     try {
-      // a start has created a new hard state if only snapshots were left
-      return names.stream().noneMatch(HardStateFile.NAMES::contains) || HardStateFile.find(disk).hardState().fresh()
-        ? target : Optional.empty();
+      // a start has created a hard state without a cluster if only snapshots were left
+      boolean hasHardState = names.stream().anyMatch(name -> name.startsWith("hard-state"));
+      return hasHardState && !Verifier.clusterId(disk).isEmpty() ? Optional.empty() : target;
     } catch (CorruptLogException stillTheOldHardState) {
       return Optional.empty();
     }
