@@ -74,12 +74,16 @@ final class MembershipMutations {
         "if ((leadership.isPresent() || electionTimer.hasLeader()) && !request.leadershipTransfer()) {",
         "if (request.term() < 0) {", "leader stickiness")
         .by(OperatorScripts::deaf),
-      OUTAGES.catches("A change removes its members one at a time", "protocol/members/Reconfiguration",
-        "pending.entry = rules.changeTo(target, leader);",
-        "List<String> left = pending.change.remove().stream()"
-          + ".filter(id -> replica.configuration().member(id).isPresent()).sorted().toList();"
-          + " if (left.size() < 2) { pending.entry = rules.changeTo(target, leader); }"
-          + " else { rules.changeTo(target(MembershipChange.NONE.removing(left.get(0)), leader), leader); }"));
+      inSeveralSteps());
+  }
+
+  private static Mutation inSeveralSteps() {
+    return OUTAGES.catches("A change removes its members one at a time", "protocol/members/Reconfiguration",
+      "pending.entry = rules.changeTo(target, leader);",
+      "List<String> left = pending.change.remove().stream()"
+        + ".filter(id -> replica.configuration().member(id).isPresent()).sorted().toList();"
+        + " if (left.size() < 2) { pending.entry = rules.changeTo(target, leader); }"
+        + " else { rules.changeTo(target(MembershipChange.NONE.removing(left.get(0)), leader), leader); }");
   }
 
   /** Planted bugs with servers that join unasked. */
