@@ -240,8 +240,8 @@ final class Layers {
     return Stream.concat(rows.stream().map(Layers::rule), Stream.of(
       classes().should(ArchConditions.be(named(rows.stream().map(Row::users).collect(Collectors.joining(" ")))))
         .as("every package has a row in Layers"),
-      noClasses().that(named(".internal.protocol..")).should(use(".(Log|Peer|PeersProvider|StateMachine|RaftNode|ChunkSource"
-        + "|RaftVerticle|InProcessPeers|TypedNode) .spi.(Log|Peer|PeersProvider|SnapshotStore"
+      noClasses().that(named(".internal.protocol..")).should(use(".(Log|Peer|PeersProvider|StateMachine|RaftNode"
+        + "|ChunkSource|RaftVerticle|InProcessPeers|TypedNode) .spi.(Log|Peer|PeersProvider|SnapshotStore"
         + "|RaftRequests) .internal.spi.* java.util.(concurrent|logging|jar|zip).. java.util.Timer*"))
         .as("the protocol has no I/O and no threads"),
       noClasses().that(named(".internal.protocol.raft.*")).should(use(".internal.protocol.* "

@@ -22,7 +22,7 @@ class FollowedAdviceTest {
   @Test
   void whoeverFollowsTheAdviceLosesNothingAndGetsAWorkingCluster() {
     Set<String> seen = ConcurrentHashMap.newKeySet();
-    Seeds.check("FollowedAdviceTest", Depth.of("rafty.sim.operator.seeds", 16, 100),
+    Seeds.check("FollowedAdviceTest", Integer.getInteger("rafty.sim.operator.seeds", Depth.of(16, 16, 100)),
       seed -> seen.addAll(OperatorRun.run(seed, Plant.NONE).names()));
     if (Long.getLong("rafty.sim.seed") == null) {
       assertEquals(List.of(), EXPECTED.stream().filter(event -> !seen.contains(event)).toList(), "never happened");
