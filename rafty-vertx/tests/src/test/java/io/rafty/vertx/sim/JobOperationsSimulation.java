@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -65,8 +64,20 @@ final class JobOperationsSimulation {
   private record Deployment(SimEnv env, RaftSharedData shared) {
   }
 
+  private enum Call {
+    PAUSE, RESUME, RUN_NOW;
+
+    Future<Void> on(JobControl job) {
+      return switch (this) {
+        case PAUSE -> job.pause();
+        case RESUME -> job.resume();
+        case RUN_NOW -> job.runNow();
+      };
+    }
+  }
+
   /** A call that the operator has given up. While it is open, it may still send its command. */
-  private record AbandonedCall(String job, BooleanSupplier isOpen) {
+  private record AbandonedCall(String job, Call call, BooleanSupplier isOpen) {
   }
 
   private record Run(String job, long begunAt, JobRun view, BooleanSupplier alive) {
@@ -132,39 +143,44 @@ final class JobOperationsSimulation {
   /** A command with an unknown outcome may still be applied, but not after a later command has changed the job. */
   private void operate(String job) {
     if (random.nextInt(3) == 0) {
-      control(job, JobControl::runNow);
+      control(job, Call.RUN_NOW);
       return;
     }
-    boolean isOnlyOperator = abandonedCalls.stream()
-      .noneMatch(call -> call.job().equals(job) && call.isOpen().getAsBoolean());
-    if (control(job, JobControl::resume) && control(job, JobControl::pause) && isOnlyOperator) {
+    boolean mayBeResumed = openCalls(job, Call.RESUME) > 0;
+    int lateRequests = openCalls(job, Call.RUN_NOW);
+    if (control(job, Call.RESUME) && control(job, Call.PAUSE) && !mayBeResumed) {
       cluster.coverage().count("job: paused");
       // One run may have been claimed before the pause.
-      allowedRuns.put(job, 1);
+      allowedRuns.put(job, 1 + lateRequests);
       deployAWhile();
       deployAWhile();
       if (random.nextBoolean()) {
         allowedRuns.merge(job, 1, Integer::sum);
-        control(job, JobControl::runNow);
+        control(job, Call.RUN_NOW);
       }
       deployAWhile();
       allowedRuns.remove(job);
     }
-    control(job, JobControl::resume);
+    control(job, Call.RESUME);
+  }
+
+  private int openCalls(String job, Call call) {
+    return (int) abandonedCalls.stream()
+      .filter(each -> each.job().equals(job) && each.call() == call && each.isOpen().getAsBoolean()).count();
   }
 
   /** Calls any voter, and returns true if the call has succeeded. */
-  private boolean control(String job, Function<JobControl, Future<Void>> call) {
+  private boolean control(String job, Call call) {
     SimServer server = servers.anyVoter();
     Deployment deployment = deployments.get(server.id());
     Promise<Void> done = Promise.promise();
-    deployment.env().run(() -> call.apply(deployment.shared().job(job)).onComplete(done));
+    deployment.env().run(() -> call.on(deployment.shared().job(job)).onComplete(done));
     for (int waited = 0; waited < 30 && !done.future().isComplete(); waited++) {
       cluster.run(100);
     }
     if (!done.future().isComplete()) {
       // A paused or isolated server can send the command much later, as if another operator had.
-      abandonedCalls.add(new AbandonedCall(job, () -> !done.future().isComplete() && server.running()
+      abandonedCalls.add(new AbandonedCall(job, call, () -> !done.future().isComplete() && server.running()
         && deployment.env().equals(server.env())));
       deployment.env().run(deployment.shared()::close);
       redeploy(server);
@@ -178,7 +194,7 @@ final class JobOperationsSimulation {
     List.copyOf(cluster.servers()).forEach(this::redeploy);
     long deadline = cluster.world().millis() + 120_000;
     for (String job : JOBS) {
-      while (!control(job, JobControl::resume) && cluster.world().millis() < deadline) {
+      while (!control(job, Call.RESUME) && cluster.world().millis() < deadline) {
         cluster.run(1_000);
       }
     }

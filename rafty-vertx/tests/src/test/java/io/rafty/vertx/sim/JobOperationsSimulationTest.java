@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs keep their rules under faults, wrong clocks, pauses and changed schedules, and planted bugs are caught. */
 @Simulated
@@ -53,9 +55,10 @@ class JobOperationsSimulationTest {
   }
 
   /** The bug clears the second byte of the record, which is its pause. */
-  @Test
-  void aForgottenPauseIsCaught() {
-    assertCaught(JobOperationsSimulation.PAUSED, record("periodic", value -> value.setByte(1, (byte) 0)));
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aForgottenPauseIsCaught(boolean calm) {
+    assertCaught(JobOperationsSimulation.PAUSED, calm, record("periodic", value -> value.setByte(1, (byte) 0)));
   }
 
   @Test
@@ -77,9 +80,13 @@ class JobOperationsSimulationTest {
   }
 
   private static void assertCaught(String rule, UnaryOperator<Command> bug) {
+    assertCaught(rule, true, bug);
+  }
+
+  private static void assertCaught(String rule, boolean calm, UnaryOperator<Command> bug) {
     Violation violation = assertThrows(Violation.class, () -> {
       for (int seed = 0; seed < SEEDS_FOR_A_BUG; seed++) {
-        new JobOperationsSimulation(seed, true, bug).run();
+        new JobOperationsSimulation(seed, calm, bug).run();
       }
     });
     assertTrue(violation.getMessage().contains(rule), violation::getMessage);

@@ -52,6 +52,8 @@ final class JobSimulation {
   private final ClaimLog claims = new ClaimLog();
   /** For each fencing token, the lock request with which it has claimed a period. */
   private final Map<Long, ClaimId> requests = new HashMap<>();
+  /** For each fencing token, when its claim was first sent. */
+  private final Map<Long, Long> claimsSentAt = new HashMap<>();
 
   /** {@code bug} may replace the commands that the jobs send. */
   JobSimulation(long seed, boolean calm, UnaryOperator<Command> bug) {
@@ -64,7 +66,8 @@ final class JobSimulation {
     this.bug = bug;
     this.jobs = new SimJobs(cluster.world(), cluster.coverage(), calm, violations::add);
     if (!calm) {
-      jobs.allowLateStarts();
+      // a run without a claim is reported as such
+      jobs.allowLateStarts(token -> claimsSentAt.getOrDefault(token, 0L));
     }
     servers.start(this::deploy);
   }
@@ -149,6 +152,7 @@ final class JobSimulation {
       latestRequests.put(acquire.claim().name(), acquire.claim());
     } else if (command instanceof Command.Put put && ClaimLog.isClaim(put)) {
       requests.putIfAbsent(ClaimLog.token(put), latestRequests.get(put.map()));
+      claimsSentAt.putIfAbsent(ClaimLog.token(put), cluster.world().millis());
     }
     requests.forEach((token, request) -> {
       boolean releases =

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Periodic jobs keep their rules under crashes, pauses, partitions and deployments, and planted bugs are caught. */
 @Simulated
@@ -46,9 +48,10 @@ class PeriodicJobSimulationTest {
     return MUST_HAPPEN.stream().filter(what -> coverage.of(what) == 0).toList();
   }
 
-  @Test
-  void aClaimThatExpiresEarlyIsCaught() {
-    assertCaught(SimJobs.ONE_PERIOD_APART, command -> command instanceof Command.Put put
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aClaimThatExpiresEarlyIsCaught(boolean calm) {
+    assertCaught(SimJobs.ONE_PERIOD_APART, calm, command -> command instanceof Command.Put put
       ? new Command.Put(put.map(), put.key(), put.condition(), put.ttl() * 9 / 10, 0, put.value()) : command);
   }
 
@@ -71,9 +74,13 @@ class PeriodicJobSimulationTest {
   }
 
   private static void assertCaught(String rule, UnaryOperator<Command> bug) {
+    assertCaught(rule, true, bug);
+  }
+
+  private static void assertCaught(String rule, boolean calm, UnaryOperator<Command> bug) {
     Violation violation = assertThrows(Violation.class, () -> {
       for (int seed = 0; seed < SEEDS_FOR_A_BUG; seed++) {
-        new JobSimulation(seed, true, bug).run();
+        new JobSimulation(seed, calm, bug).run();
       }
     });
     assertTrue(violation.getMessage().contains(rule), violation::getMessage);

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
 /** Periodic jobs in virtual time, and the rules that an application can check from inside its runs. */
@@ -123,7 +125,8 @@ public final class SimJobs {
   private final RandomGenerator random;
   private final Coverage coverage;
   private final boolean calm;
-  private long maxStartMillis;
+  /** The earliest time at which a run can have claimed its period. */
+  private ToLongFunction<Run> claimedAt;
   private final Consumer<Violation> report;
   private final List<Participant> participants = new ArrayList<>();
   private final List<Run> runs = new ArrayList<>();
@@ -135,15 +138,15 @@ public final class SimJobs {
     this.coverage = coverage;
     this.calm = calm;
     this.report = report;
-    this.maxStartMillis = calm ? CALM_START_MILLIS : 2 * LEASE_MILLIS;
+    this.claimedAt = run -> run.begunAt - (calm ? CALM_START_MILLIS : 2 * LEASE_MILLIS);
   }
 
   /**
    * Lets a run begin any time after its claim. That happens if single requests are lost, while the renewals of the
-   * lease get through. The caller must check the distance of the claims in the log instead.
+   * lease get through. The period then counts from the time at which the claim with the run's token was first sent.
    */
-  void allowLateStarts() {
-    maxStartMillis = Integer.MAX_VALUE;
+  void allowLateStarts(LongUnaryOperator claimSentAt) {
+    claimedAt = run -> claimSentAt.applyAsLong(run.view.token());
   }
 
   /** Starts all jobs in a process. */
@@ -183,14 +186,11 @@ public final class SimJobs {
       next + " begins before the lease of " + old + " can have expired");
   }
 
-  /**
-   * Checks that the next run has a larger token, and begins a period after the previous run. The check allows for the
-   * delay between a claim and its run.
-   */
+  /** Checks that the next run has a larger token, and begins a period after the claim of the previous run. */
   private void checkOrder(Run previous, Run next) {
     check(next.view.token() > previous.view.token(), GROWING_TOKENS, next + " follows " + previous);
-    double least = next.owner.kind.periodMillis() * (1 - DRIFT) - maxStartMillis;
-    check(next.begunAt - previous.begunAt >= least, ONE_PERIOD_APART, next + " follows " + previous);
+    double least = next.owner.kind.periodMillis() * (1 - DRIFT);
+    check(next.begunAt - claimedAt.applyAsLong(previous) >= least, ONE_PERIOD_APART, next + " follows " + previous);
     if (!previous.owner.equals(next.owner)) {
       coverage.count("job: moved");
     }
