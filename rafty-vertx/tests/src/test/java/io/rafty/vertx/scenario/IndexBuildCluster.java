@@ -5,6 +5,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Index;
 import io.rafty.vertx.service.Service;
+import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.SlowPasses;
@@ -59,7 +60,11 @@ final class IndexBuildCluster {
 
   /** Starts the servers, and gives each a snapshot with data, from which it must build its index after a restart. */
   IndexBuildCluster(long seed, List<String> ids, Code code, UnaryOperator<RaftOptions> options) {
-    sim = SimCluster.of(seed).plant(new SlowPasses()).unwrapped().withUnfitCode().limits(options);
+    this(seed, Plant.NONE, ids, code, options);
+  }
+
+  IndexBuildCluster(long seed, Plant plant, List<String> ids, Code code, UnaryOperator<RaftOptions> options) {
+    sim = SimCluster.of(seed).plant(new SlowPasses(plant.nodes())).unwrapped().withUnfitCode().limits(options);
     ids.forEach(id -> sim.add(id, ids));
     sim.servers().forEach(server -> start(server, code, 0));
     sim.run(5_000);

@@ -8,8 +8,10 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.internal.node.loop.LocalNode;
 import io.rafty.vertx.scenario.IndexBuildCluster.Code;
+import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.sim.Violation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,7 +30,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Simulated
 @Tag("full")
-class RandomIndexBuildsTest {
+public class RandomIndexBuildsTest {
+
+  /** The name of an invariant: a building server does not lead for long if a fit voter could. */
+  public static final String NEEDLESS_LEAD = "no needless lead";
 
   private static final int ROUNDS = 5;
   private static final long ROUND_MILLIS = 15_000;
@@ -63,14 +68,23 @@ class RandomIndexBuildsTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void aBuildingServerLeadsOnlyIfItMustAndTheLeadershipNeverCircles(int seed) {
+    run(seed, Plant.NONE);
+  }
+
+  /** Plays a seed with a planted bug. */
+  public static void run(long seed, Plant plant) {
+    new RandomIndexBuildsTest().playRounds(seed, plant);
+  }
+
+  private void playRounds(long seed, Plant plant) {
     random = new SplittableRandom(seed);
     List<String> ids = List.of("a", "b", "c", "d", "e").subList(0, random.nextInt(3) == 0 ? 5 : 3);
     boolean zones = random.nextBoolean();
     int maxVoters = random.nextBoolean() ? 3 : 5;
-    cluster = new IndexBuildCluster(seed, ids, Code.INDEXED, options -> options.setPriority(random.nextInt(3))
+    cluster = new IndexBuildCluster(seed, plant, ids, Code.INDEXED, options -> options.setPriority(random.nextInt(3))
       .setMaxVoters(maxVoters).setZone(zones ? "zone" + ids.indexOf(options.getNodeId()) % 3 : ""));
     sim = cluster.sim;
-    Code other = Code.values()[seed % Code.values().length];
+    Code other = Code.values()[Math.floorMod(seed, Code.values().length)];
     SimServer different = sim.server(ids.get(random.nextInt(ids.size())));
     cluster.start(different, other, 0);
     observe();
@@ -149,9 +163,10 @@ class RandomIndexBuildsTest {
       if (!isBuilding(leader) || sim.servers().stream().noneMatch(this::isFit)) {
         justifiedAt = sim.world().millis();
       }
-      assertTrue(sim.world().millis() - justifiedAt <= MAX_NEEDLESS_LEAD_MILLIS
-          || sim.world().millis() < comparedAt || allFitVotersAreInBackoff(term),
-        () -> "a building server leads, although a fit voter could" + story());
+      if (sim.world().millis() - justifiedAt > MAX_NEEDLESS_LEAD_MILLIS
+        && sim.world().millis() >= comparedAt && !allFitVotersAreInBackoff(term)) {
+        throw new Violation(NEEDLESS_LEAD, "a building server leads, although a fit voter could" + story());
+      }
       if (passed % 500 == 0) {
         cluster.write();
         building.forEach(server -> ((LocalNode) leader.node()).lessBusy(server.id()));

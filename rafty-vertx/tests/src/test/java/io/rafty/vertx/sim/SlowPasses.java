@@ -13,12 +13,16 @@ import java.util.Map;
  * The production code on an event loop whose passes take 10 ms, so that bulk work takes time although computation is
  * free in the simulation.
  */
-public record SlowPasses() implements ChangedEnv {
+public record SlowPasses(Nodes code) implements ChangedEnv {
+
+  public SlowPasses() {
+    this(PLAIN);
+  }
 
   @Override
   public RaftNode node(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachine machine,
                        PeersProvider peers) {
     Env slow = ChangedEnv.with(env, Map.of("afterNetwork", given -> env.schedule(10, (Runnable) given[0])));
-    return PLAIN.node(slow, options, log, snapshots, machine, peers);
+    return code.node(slow, options, log, snapshots, machine, peers);
   }
 }

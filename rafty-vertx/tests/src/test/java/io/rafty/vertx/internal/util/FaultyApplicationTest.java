@@ -40,7 +40,8 @@ class FaultyApplicationTest {
 
   /**
    * The methods that are not tested. A node calls them only through another method, or only for applications and
-   * services that use the corresponding feature.
+   * services that use the corresponding feature. {@code FaultyMeasurementsTest} has those of handlers, consumers and
+   * jobs.
    */
   private static final Set<String> UNCALLED = Set.of("DiskStateMachine.open", "ChunkSource.forEach",
     "ChunkSource.forEachWhile", "ChunkSource.toFolder", "Codec.encode", "Codec.decode",

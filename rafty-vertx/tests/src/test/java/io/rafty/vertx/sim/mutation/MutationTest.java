@@ -25,7 +25,7 @@ class MutationTest {
       FieldRunMutations.all(), TransportMutations.all(), AdviceMutations.all(), LoadMutations.all(),
       FloodMutations.all(), IndexMutations.all(), DivergenceMutations.all(), KeyMutations.all(),
       HiddenWriteMutations.all(), RestoreMutations.all(), RequestMutations.all(), BatchMutations.all(),
-      RepairMutations.all())
+      RepairMutations.all(), AllowanceMutations.all())
       .flatMap(List::stream).toList());
 
   @Test

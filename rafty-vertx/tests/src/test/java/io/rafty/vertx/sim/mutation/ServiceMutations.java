@@ -140,7 +140,7 @@ final class ServiceMutations {
   }
 
   /** A run creates its own service, so it must be loaded together with the mutated package. */
-  private static Trial withMutatedService(Class<?> run) {
+  static Trial withMutatedService(Class<?> run) {
     return (seed, plant) -> {
       try {
         plant.nodes().getClass().getClassLoader().loadClass(run.getName()).getMethod("run", long.class, Plant.class)
