@@ -6,10 +6,12 @@ import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.Since;
 import io.rafty.vertx.service.Step;
+import io.rafty.vertx.sim.Circumstances;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
+import io.rafty.vertx.sim.Workload;
 import io.rafty.vertx.testkit.internal.Network;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -210,8 +212,10 @@ public final class BackgroundRun {
   }
 
   private void play() {
+    Circumstances circumstances = new Circumstances(cluster, Workload.CONSUMERS_AND_MIGRATIONS);
     cluster.start("a", "b", "c").run(5_000);
     cluster.await(old().on(cluster.server("a").node()).request(new Fill()));
+    circumstances.begin();
     for (int round = 0; round < 120; round++) {
       if (round == 40) {
         version = 1;
@@ -226,6 +230,7 @@ public final class BackgroundRun {
       }
       act(200);
     }
+    circumstances.end();
     cluster.run(120_000);
     Totals totals = cluster.await(client.on(cluster.server("a").node()).read(new Audit()));
     check(totals);

@@ -8,10 +8,12 @@ import io.rafty.vertx.scenario.Reminders.Event;
 import io.rafty.vertx.scenario.Reminders.Remind;
 import io.rafty.vertx.scenario.Reminders.Waiting;
 import io.rafty.vertx.service.ServiceNode;
+import io.rafty.vertx.sim.Circumstances;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
+import io.rafty.vertx.sim.Workload;
 import io.rafty.vertx.testkit.internal.Network;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayList;
@@ -55,7 +57,9 @@ public final class ServiceRun {
   }
 
   private void play() {
+    Circumstances circumstances = new Circumstances(cluster, Workload.EVENTS_AND_TIMERS);
     cluster.start("a", "b", "c").run(3_000);
+    circumstances.begin();
     for (int round = 0; round < 300; round++) {
       if (dice.nextInt(12) == 0) {
         fault();
@@ -64,6 +68,7 @@ public final class ServiceRun {
       readers.forEach(Reader::act);
       cluster.run(dice.nextInt(200));
     }
+    circumstances.end();
     repair();
     cluster.run(30_000);
     readers.forEach(Reader::move);

@@ -8,10 +8,12 @@ import io.rafty.vertx.service.RandomHandler;
 import io.rafty.vertx.service.RandomHandler.Tree;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
+import io.rafty.vertx.sim.Circumstances;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
+import io.rafty.vertx.sim.Workload;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.rafty.vertx.testkit.internal.Network;
 import io.vertx.core.Future;
@@ -110,7 +112,9 @@ public final class TransactionRun {
   }
 
   private void play() {
+    Circumstances circumstances = new Circumstances(cluster, Workload.TRANSACTIONS);
     cluster.start("a", "b", "c").run(3_000);
+    circumstances.begin();
     for (int round = 0; round < 150; round++) {
       for (int burst = dice.nextInt(8); burst > 0; burst--) {
         any().ifPresent(this::act);
@@ -124,6 +128,7 @@ public final class TransactionRun {
         throw new Violation(ISOLATION, "the state is not that of the applied commands in " + uncommitted);
       }
     }
+    circumstances.end();
     repair();
     cluster.run(30_000);
     judge();
@@ -242,7 +247,7 @@ public final class TransactionRun {
       demand(outcomes.size() <= 1 && outcomes.stream().allMatch(told -> result == null ? told instanceof String
         : told.equals(result)), "command " + id + " got " + outcomes + ", but its effect is " + result);
     }
-    for (SimServer server : cluster.servers()) {
+    for (SimServer server : cluster.servers().stream().filter(each -> !each.witness()).toList()) {
       Future<Seen> last = client.on(server.node()).readLocal(new Look()).map(View::seen);
       cluster.run(100);
       demand(Seen.of(model).equals(last.result()), server.id() + " ends with " + last);

@@ -15,6 +15,10 @@ final class FairShare {
   /** Enough time for the cluster to notice a fault and change its leader, more than once. */
   private static final long REACTION_MILLIS = 10_000;
   private static final int SECONDS = 10;
+  /** The same for a single fault, which takes one election or handover, and at worst a second one. */
+  private static final long SINGLE_REACTION_MILLIS = 6_000;
+  /** Throughput is measured for this long if nothing limits it. */
+  private static final int FULL_LOAD_SECONDS = 2;
 
   private FairShare() {
   }
@@ -42,6 +46,22 @@ final class FairShare {
       throw new Violation(SlowLinks.FAIR_SHARE, answered + " of " + Math.round(allowed) + " possible commands were"
         + " answered in " + SECONDS + " s");
     }
+  }
+
+  /** For a cluster whose quorum has no limits. Waits until its throughput is back, and fails if that is too late. */
+  static void judgeFullLoad(SimCluster cluster, Load load) {
+    long deadline = cluster.world().millis() + SINGLE_REACTION_MILLIS;
+    long answered;
+    do {
+      long before = load.answered();
+      cluster.run(1_000 * FULL_LOAD_SECONDS);
+      answered = load.answered() - before;
+      if (answered >= SHARE * Load.PER_SECOND * FULL_LOAD_SECONDS) {
+        return;
+      }
+    } while (cluster.world().millis() <= deadline);
+    throw new Violation(SlowLinks.FAIR_SHARE, answered + " of " + Load.PER_SECOND * FULL_LOAD_SECONDS
+      + " commands were answered in " + FULL_LOAD_SECONDS + " s");
   }
 
   private static double allowedBy(Site leader, List<Site> sites) {

@@ -19,11 +19,13 @@ public final class FieldRun {
   }
 
   private static final long TIME_TO_LIVE_MICROS = 5_000_000;
+  private static final long RECOVERY_MILLIS = 1_500;
 
   private final SimCluster cluster;
   private final RandomGenerator random;
   private final List<Site> sites;
   private final Load load;
+  private final Circumstances circumstances;
   private final List<String> troubles = new ArrayList<>();
 
   private FieldRun(long seed, Plant plant) {
@@ -31,6 +33,7 @@ public final class FieldRun {
     // of a saturated link
     cluster = SimCluster.of(seed).plant(plant).overHttpInOneOf(3, 0);
     random = cluster.world().split("field");
+    circumstances = new Circumstances(cluster, Workload.FIELD);
     long logBytes = random.nextBoolean() ? 0 : 500_000;
     boolean leases = random.nextBoolean();
     boolean preferences = random.nextInt(4) == 0;
@@ -61,8 +64,8 @@ public final class FieldRun {
     } catch (Violation broken) {
       String seen = broken.getMessage().substring(broken.invariant().length() + 2).lines().findFirst().orElse("");
       throw new Violation(broken.invariant(), seen + ", at " + run.cluster.world().millis() + " ms after "
-        + run.troubles + run.cluster.http().map(tuning -> " over HTTP, " + tuning).orElse("") + "\n"
-        + run.cluster.describe());
+        + run.troubles + run.circumstances + run.cluster.http().map(tuning -> " over HTTP, " + tuning).orElse("")
+        + "\n" + run.cluster.describe());
     } finally {
       run.cluster.close();
     }
@@ -72,6 +75,9 @@ public final class FieldRun {
     sites.forEach(Site::start);
     cluster.run(3_000);
     new TrueStatus(cluster, sites, load).keepAsking();
+    if (circumstances.isVaried()) {
+      playImpairments();
+    }
     // a quiet cluster has no writes that would reveal what is broken
     boolean quiet = script.isEmpty() && random.nextInt(4) == 0;
     int faults = script.isEmpty() ? 1 + random.nextInt(3) : script.size();
@@ -89,6 +95,24 @@ public final class FieldRun {
     cluster.run(quiet ? 6_000 : 0);
     load.begin();
     FairShare.judge(cluster, sites, load);
+  }
+
+  /** One member that is impaired or down leaves a healthy quorum, which must carry the whole load. */
+  private void playImpairments() {
+    load.begin();
+    for (int i = 0; i < Circumstances.TURNS; i++) {
+      circumstances.impairNext();
+      troubles.add(circumstances.impairments().active().orElseThrow() + " at " + cluster.world().millis());
+      FairShare.judgeFullLoad(cluster, load);
+      circumstances.impairments().end();
+      cluster.run(RECOVERY_MILLIS);
+    }
+    Site down = sites.get(random.nextInt(sites.size()));
+    tell(List.of(down), "is down for a while");
+    down.server().crash();
+    FairShare.judgeFullLoad(cluster, load);
+    down.start();
+    cluster.run(RECOVERY_MILLIS);
   }
 
   private void trouble() {

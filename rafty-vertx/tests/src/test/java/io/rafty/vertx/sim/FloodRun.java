@@ -149,7 +149,9 @@ public final class FloodRun {
   }
 
   private void play() {
+    Circumstances circumstances = new Circumstances(cluster, Workload.FLOODS);
     cluster.start(IDS.toArray(String[]::new));
+    circumstances.begin();
     for (int round = 0; round < ROUNDS; round++) {
       cluster.runUntil("a leader", 30_000, () -> cluster.leader().isPresent());
       cluster.run(1_000);
@@ -164,6 +166,7 @@ public final class FloodRun {
       repair();
       cluster.run(timeout);
     }
+    circumstances.end();
     cluster.run(2 * timeout);
     outcomes.requireAllEnded();
   }

@@ -53,6 +53,7 @@ public final class KeyRetentionRun {
 
   private final SimCluster cluster;
   private final RandomGenerator random;
+  private final Circumstances circumstances;
   private final boolean usesService;
   private final boolean hasSmallHeap;
   private final Service<Ledger, Void> service = Service.create("ledger", Ledger.class)
@@ -73,6 +74,7 @@ public final class KeyRetentionRun {
   private KeyRetentionRun(long seed, Plant plant) {
     cluster = SimCluster.of(seed).watch(noAlarm);
     random = cluster.world().split();
+    circumstances = new Circumstances(cluster, Workload.KEYS);
     usesService = seed % 3 == 1;
     hasSmallHeap = seed % 2 == 1;
     boolean mixesTimeouts = random.nextBoolean();
@@ -108,10 +110,12 @@ public final class KeyRetentionRun {
     absent.kill();
     traffic(random.nextInt(100, 500), random.nextBoolean());
     absent.start();
+    circumstances.begin();
     for (int round = 0; round < 4; round++) {
       traffic(300, true);
       settle();
     }
+    circumstances.end();
     cluster.run(4 * TIMEOUT);
     if (cluster.servers().stream().anyMatch(SmallTables::hasDigests)) {
       throw new Violation(RECOVERY, "an idle cluster keeps its digests");

@@ -26,16 +26,19 @@ public final class OperatorRun {
 
   private static final int INCIDENTS = 12;
   private static final int ROUNDS = 40;
+  private static final int IMPAIRED_ROUNDS = 3;
 
   private final SimCluster cluster;
   private final RandomGenerator random;
   private final Receipts receipts;
   private final Operator operator;
   private final Incidents incidents;
+  private final Circumstances circumstances;
 
   private OperatorRun(long seed, Plant plant) {
     cluster = SimCluster.of(seed);
     random = cluster.world().split("operator's run");
+    circumstances = new Circumstances(cluster, Workload.ADVICE);
     Application application = new Application();
     int kind = random.nextInt(4);
     int sessionMillis = random.nextBoolean() ? 0 : 600_000;
@@ -91,6 +94,8 @@ public final class OperatorRun {
       if (losses && random.nextInt(3) == 0) {
         heal();
         incidents.loss();
+      } else if (circumstances.isVaried()) {
+        troubleWhileImpaired();
       } else {
         incidents.trouble();
       }
@@ -104,6 +109,16 @@ public final class OperatorRun {
     incidents.usurper().ifPresent(id -> {
       throw new Violation(AUTHORITY, id + " has acknowledged a command beside a working majority");
     });
+  }
+
+  /** The advice must stay safe while a member is impaired. It cannot cure an impairment, so that ends by itself. */
+  private void troubleWhileImpaired() {
+    circumstances.impairNext();
+    incidents.trouble();
+    for (int round = 0; round < IMPAIRED_ROUNDS; round++) {
+      operator.round();
+    }
+    circumstances.impairments().end();
   }
 
   private void resume() {

@@ -204,9 +204,11 @@ public final class OrderRun {
   }
 
   private void playFaults() {
+    Circumstances circumstances = new Circumstances(cluster, Workload.ORDER);
     long sessionTimeout = random.nextBoolean() ? RaftOptions.DEFAULT_SESSION_TIMEOUT : random.nextLong(20, 1_000);
     start(options -> options.setSessionTimeout(sessionTimeout)
       .setMaxPendingRequests(random.nextInt(3) == 0 ? random.nextInt(40, 80) : 10_000));
+    circumstances.begin();
     for (int round = 0; round < ROUNDS; round++) {
       cluster.network().weather(new Weather(random.nextInt(3) * 0.02, 0, 200, random.nextLong(400, 50_000),
         random.nextInt(2) * 0.02));
@@ -219,6 +221,7 @@ public final class OrderRun {
       }
       repair();
     }
+    circumstances.end();
     settle();
     cluster.run(2 * RaftOptions.DEFAULT_REQUEST_TIMEOUT);
     outcomes.requireAllEnded();

@@ -28,9 +28,15 @@ final class Seeds {
 
   /** Runs {@code count} seeds, starting at {@code from}. */
   static void check(String test, long from, long count, LongConsumer run) {
-    List<String> failures = LongStream.range(from, from + count).parallel().mapToObj(seed -> failure(seed, run))
-      .flatMap(Optional::stream).peek(System.out::println).toList();
-    assertTrue(failures.isEmpty(), () -> failures.size() + " of " + count + " seeds failed:\n"
+    check(test, LongStream.range(from, from + count), run);
+  }
+
+  /** Runs these seeds. */
+  static void check(String test, LongStream seeds, LongConsumer run) {
+    List<Optional<String>> outcomes = seeds.parallel().mapToObj(seed -> failure(seed, run))
+      .peek(outcome -> outcome.ifPresent(System.out::println)).toList();
+    List<String> failures = outcomes.stream().flatMap(Optional::stream).toList();
+    assertTrue(failures.isEmpty(), () -> failures.size() + " of " + outcomes.size() + " seeds failed:\n"
       + String.join("\n", failures) + "\nrepeat one with: ./mvnw -B -f rafty-vertx test -Dtest=" + test
       + " -Drafty.sim.seed=S");
   }

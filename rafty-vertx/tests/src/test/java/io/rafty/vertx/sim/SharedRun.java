@@ -28,6 +28,7 @@ public final class SharedRun {
   private final SharedReference reference = new SharedReference();
   private final SharedClients clients;
   private final Chaos chaos;
+  private final Circumstances circumstances;
   private final NoAlarm noAlarm = new NoAlarm();
   private final SharedPeace checks;
   private boolean faultsOver;
@@ -38,6 +39,7 @@ public final class SharedRun {
   /** A run of a seed with a planted bug. */
   public SharedRun(long seed, Plant plant) {
     cluster = SimCluster.of(seed).plant(plant).machines(() -> new Observed(plant.nodes().shared()));
+    circumstances = new Circumstances(cluster, Workload.SHARED_DATA);
     RandomGenerator random = cluster.world().split();
     Mix mix = Mix.draw(random);
     clients = new SharedClients(cluster, reference, mix);
@@ -90,12 +92,14 @@ public final class SharedRun {
   /** Runs the seed to its end; throws a {@link Violation} if an invariant is broken. */
   public SharedRun run() {
     chaos.begin();
+    circumstances.begin();
     for (long past = 0; past < faultsMillis; past += SLICE_MILLIS) {
       cluster.run(SLICE_MILLIS);
       clients.check();
     }
     clients.stop();
     faultsOver = true;
+    circumstances.end();
     chaos.end();
     cluster.runUntil("everything is released, and servers are up to date", 120_000, () -> clients.idle() && upToDate());
     cluster.run(EXPIRY_MILLIS);

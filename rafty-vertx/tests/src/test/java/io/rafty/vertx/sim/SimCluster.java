@@ -62,6 +62,7 @@ public final class SimCluster {
   private final TreeSet<Long> commands = new TreeSet<>();
   private Optional<SimCluster> neighbour = Optional.empty();
   private Optional<Pressure> pressure = Optional.empty();
+  private Optional<Circumstances> circumstances = Optional.empty();
   private boolean losesGreetings;
   private Optional<Host.Tuning> http = Optional.empty();
   private ToLongFunction<Object> responseDelay = request -> 0;
@@ -265,6 +266,11 @@ public final class SimCluster {
     return pressure;
   }
 
+  /** Lets the circumstances change the options and the disks of all servers added from now on. */
+  void vary(Circumstances varied) {
+    circumstances = Optional.of(varied);
+  }
+
   boolean hasDatabases() {
     return databases;
   }
@@ -314,7 +320,11 @@ public final class SimCluster {
   SimServer add(String id, String name, List<String> seeds, double clockRate) {
     RaftOptions options = limits.apply(new RaftOptions().setNodeId(name).setAddress(id).setSegmentBytes(1 << 14)
       .setSessionTimeout(0));
-    SimServer server = new SimServer(this, id, options, seeds, clockRate, diskLatency);
+    circumstances.ifPresent(varied -> varied.applyTo(options));
+    LongSupplier usual = diskLatency;
+    LongSupplier latency = circumstances.map(Circumstances::impairments)
+      .<LongSupplier>map(impairments -> () -> usual.getAsLong() + impairments.diskMicros(id)).orElse(usual);
+    SimServer server = new SimServer(this, id, options, seeds, clockRate, latency);
     servers.put(id, server);
     return server;
   }
@@ -480,10 +490,11 @@ public final class SimCluster {
     partition(List.of(id), servers.keySet().stream().filter(other -> !other.equals(id)).toList());
   }
 
-  /** Restores all links. */
+  /** Restores all links, except those of an {@link Impairment}. */
   public void heal() {
     world.tell(Kind.HEAL, Who.NOBODY, "", "the network is whole");
     network.heal();
+    circumstances.ifPresent(varied -> varied.impairments().enforce());
   }
 
   /** Runs the cluster for this time. */

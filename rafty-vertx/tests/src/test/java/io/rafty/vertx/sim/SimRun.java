@@ -70,6 +70,7 @@ public final class SimRun {
   private final Optional<OperatorRequests> requests;
   private final Clients clients;
   private final Chaos chaos;
+  private final Circumstances circumstances;
   private final Set<Feature> features;
   private final NoAlarm noAlarm = new NoAlarm();
   private boolean faultsOver;
@@ -103,6 +104,7 @@ public final class SimRun {
     boolean isUnderPressure = dimensions.contains(Dimension.PRESSURE);
     cluster = SimCluster.of(seed).plant(plant).machines(KeyValueStateMachine::create)
       .overHttpInOneOf(OVER_HTTP, BEHIND_A_PROXY);
+    circumstances = new Circumstances(cluster, Workload.SIMULATOR);
     RandomGenerator random = cluster.world().split();
     Mix drawn = Mix.draw(random).less(selection);
     mix = isUnderPressure ? drawn.dense() : drawn;
@@ -278,6 +280,7 @@ public final class SimRun {
       bootstrapWithoutOneServer();
     }
     chaos.begin();
+    circumstances.begin();
     pressure.ifPresent(dimension -> dimension.begin(chaos));
     requests.ifPresent(OperatorRequests::begin);
     cluster.run(pressure.isPresent() || requests.isPresent() ? SHORT_MILLIS : FAULTS_MILLIS);
@@ -309,6 +312,7 @@ public final class SimRun {
   private void endFaults() {
     clients.stop();
     faultsOver = true;
+    circumstances.end();
     chaos.end();
   }
 
@@ -325,7 +329,7 @@ public final class SimRun {
 
   /** The faults and options of the run. */
   public String mix() {
-    return features + " " + mix + " " + rarities + " " + ends
+    return features + " " + mix + " " + rarities + " " + ends + circumstances
       + cluster.http().map(tuning -> " over HTTP, " + tuning).orElse("")
       + pressure.map(dimension -> " " + dimension).orElse("");
   }

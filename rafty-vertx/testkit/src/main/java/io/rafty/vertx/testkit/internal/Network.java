@@ -74,9 +74,10 @@ public final class Network {
     return cut.contains(from + ">" + to);
   }
 
-  /** Restores the link in one direction. */
+  /** Restores the link in one direction, whether it was cut or has dropped calls. */
   public void join(String from, String to) {
     cut.remove(from + ">" + to);
+    dropped.remove(from + ">" + to);
   }
 
   /** Drops the packets of the connections that one server opens to the other, but not of those that it accepts. */

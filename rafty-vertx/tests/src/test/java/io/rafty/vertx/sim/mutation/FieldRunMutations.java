@@ -1,7 +1,9 @@
 package io.rafty.vertx.sim.mutation;
 
+import io.rafty.vertx.sim.Circumstances;
 import io.rafty.vertx.sim.FieldRun;
 import io.rafty.vertx.sim.SlowLinks;
+import io.rafty.vertx.sim.mutation.MutatedSources.Edit;
 import java.util.List;
 
 /** Planted bugs that the two checks of {@link FieldRun} must catch in random runs, without a scripted scenario. */
@@ -21,7 +23,12 @@ final class FieldRunMutations {
       bug("A leader whose state machine hangs goes on leading", "protocol/raft/LeaderPreference",
         "own.farBehind()", "false", SlowLinks.FAIR_SHARE),
       bug("A leader that applies nothing says that it has caught up", "node/events/CatchUpTracker",
-        "      caughtUp = false;\n", "", STATUS));
+        "      caughtUp = false;\n", "", STATUS),
+      Mutation.edits("A leader that hears no quorum goes on leading", "Dissertation 6.2", List.of(
+        new Edit("protocol/RaftCore", "!leadership.get().hasQuorum() || ", ""),
+        new Edit("protocol/raft/Leadership", "id -> health.mayBeAlive(id) && progress(id)", "id -> progress(id)")),
+        SlowLinks.FAIR_SHARE)
+        .by((number, plant) -> FieldRun.run(Circumstances.seed(number), plant)));
   }
 
   private static Mutation bug(String name, String file, String text, String instead, String invariant) {
