@@ -48,9 +48,13 @@ final class FairShare {
     }
   }
 
-  /** For a cluster whose quorum has no limits. Waits until its throughput is back, and fails if that is too late. */
-  static void judgeFullLoad(SimCluster cluster, Load load) {
-    long deadline = cluster.world().millis() + SINGLE_REACTION_MILLIS;
+  /**
+   * For a cluster whose quorum has no limits. Waits until its throughput is back, and fails if that is too late.
+   *
+   * @param hiddenMillis for how long no server can notice the fault
+   */
+  static void judgeFullLoad(SimCluster cluster, Load load, long hiddenMillis) {
+    long deadline = cluster.world().millis() + hiddenMillis + SINGLE_REACTION_MILLIS;
     long answered;
     do {
       long before = load.answered();

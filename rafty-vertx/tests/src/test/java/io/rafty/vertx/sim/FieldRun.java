@@ -1,6 +1,8 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.internal.transport.link.PeerLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,17 +104,29 @@ public final class FieldRun {
     load.begin();
     for (int i = 0; i < Circumstances.TURNS; i++) {
       circumstances.impairNext();
-      troubles.add(circumstances.impairments().active().orElseThrow() + " at " + cluster.world().millis());
-      FairShare.judgeFullLoad(cluster, load);
+      Impairments.Active impairment = circumstances.impairments().active().orElseThrow();
+      troubles.add(impairment + " at " + cluster.world().millis());
+      FairShare.judgeFullLoad(cluster, load, hiddenMillis(impairment));
       circumstances.impairments().end();
       cluster.run(RECOVERY_MILLIS);
     }
     Site down = sites.get(random.nextInt(sites.size()));
     tell(List.of(down), "is down for a while");
     down.server().crash();
-    FairShare.judgeFullLoad(cluster, load);
+    FairShare.judgeFullLoad(cluster, load, 0);
     down.start();
     cluster.run(RECOVERY_MILLIS);
+  }
+
+  /**
+   * A preferred server whose calls a firewall drops still responds, so it is offered the leadership. It learns of the
+   * firewall only when its open connections time out.
+   */
+  private long hiddenMillis(Impairments.Active impairment) {
+    RaftOptions options = cluster.server(impairment.member()).options();
+    boolean isHidden = impairment.kind() == Impairment.NO_OUTBOUND && impairment.isFirewall()
+      && options.getPriority() > 0;
+    return isHidden ? PeerLimits.longestSilence(options) : 0;
   }
 
   private void trouble() {

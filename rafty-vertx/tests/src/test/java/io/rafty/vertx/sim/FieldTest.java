@@ -22,6 +22,12 @@ class FieldTest {
     Seeds.check("FieldTest", Depth.of("rafty.sim.field.seeds", 2, 6), seed -> FieldRun.run(seed, Plant.NONE));
   }
 
+  /** In this seed, a firewall drops the calls of the preferred server, which could therefore not win an election. */
+  @Test
+  void aPreferredServerThatCannotCallOthersIsNotOfferedTheLeadership() {
+    FieldRun.run(4_000_158, Plant.NONE);
+  }
+
   /**
    * These combinations cover a load that exceeds the links, state machines that hang while links are saturated or
    * followers are slow, and a backlog that a new leader inherits.

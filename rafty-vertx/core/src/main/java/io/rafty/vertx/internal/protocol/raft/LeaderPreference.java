@@ -202,9 +202,10 @@ public final class LeaderPreference {
       && appliesPromptly(id) && isConnected(id);
   }
 
+  /** A voter that reports that it cannot call a quorum is not: it would depose the leader, and lose its election. */
   private boolean isAsHealthy(String id) {
     return health.lag(id) < options.getHeartbeatInterval() && health.applyDelay(id) <= options.getMinElectionTimeout()
-      && isFit(id);
+      && isFit(id) && (health.allCanCall() || isConnected(id));
   }
 
   private boolean isFit(String id) {
