@@ -43,7 +43,7 @@ final class RequestMutations {
         "if (memberId.equals(options.getNodeId())) {", "if (memberId.equals(options.getNodeId())"
           + " || announcer.latest().configuration().member(memberId).isEmpty()) {", "true status"),
       ADDRESSES.catches("The report of any server passes for that of the member", "node/events/Inspection",
-        "return other.isEmpty() ?", "return true ?"));
+        "return response.id().isEmpty() ||", "return true ||"));
   }
 
   private static Mutation bug(String name, String file, String text, String instead, String caughtBy) {
