@@ -316,16 +316,16 @@
               </targetClasses>
               <targetTests>
                 <param>io.rafty.vertx.internal.protocol.*Test</param>
-                <param>io.rafty.vertx.scenario.DeparturesCommitTest</param>
-                <param>io.rafty.vertx.scenario.DeparturesLogTest</param>
-                <param>io.rafty.vertx.scenario.DeparturesVotingTest</param>
+                <param>io.rafty.vertx.scenario.replication.DeparturesCommitTest</param>
+                <param>io.rafty.vertx.scenario.replication.DeparturesLogTest</param>
+                <param>io.rafty.vertx.scenario.elections.DeparturesVotingTest</param>
                 <!-- fast simulations of the first election, bootstrapping, and changes of the voters -->
-                <param>io.rafty.vertx.scenario.FirstElectionTest</param>
-                <param>io.rafty.vertx.scenario.LoneStartTest</param>
-                <param>io.rafty.vertx.scenario.ReadReplicaTest</param>
-                <param>io.rafty.vertx.scenario.RejoinTest</param>
-                <param>io.rafty.vertx.scenario.StalledVoterTest</param>
-                <param>io.rafty.vertx.scenario.ZonesTest</param>
+                <param>io.rafty.vertx.scenario.elections.FirstElectionTest</param>
+                <param>io.rafty.vertx.scenario.membership.LoneStartTest</param>
+                <param>io.rafty.vertx.scenario.reads.ReadReplicaTest</param>
+                <param>io.rafty.vertx.scenario.membership.RejoinTest</param>
+                <param>io.rafty.vertx.scenario.elections.StalledVoterTest</param>
+                <param>io.rafty.vertx.scenario.membership.ZonesTest</param>
                 <param>io.rafty.vertx.explore.*Test</param>
               </targetTests>
               <excludedGroups>

@@ -1,8 +1,8 @@
 package io.rafty.vertx.explore;
 
+import io.rafty.vertx.mutation.Trial;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.Violation;
-import io.rafty.vertx.sim.mutation.Trial;
 import java.util.Locale;
 
 /** The fuzzer as the judge of a planted bug. The seeds 0 to 99 together include the runs of {@link FuzzerTest}. */

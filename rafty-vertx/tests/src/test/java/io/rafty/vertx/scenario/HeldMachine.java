@@ -9,24 +9,24 @@ import java.util.Deque;
 import java.util.function.Predicate;
 
 /** A state machine that is busy with a command until the test completes it. */
-final class HeldMachine implements StateMachine {
+public final class HeldMachine implements StateMachine {
 
   private final Deque<Promise<Buffer>> work;
   private final Predicate<String> held;
 
   /** Adds a promise to {@code work} for each command. */
-  HeldMachine(Deque<Promise<Buffer>> work) {
+  public HeldMachine(Deque<Promise<Buffer>> work) {
     this(work, command -> true);
   }
 
   /** Immediately completes commands that are not {@code held}. */
-  HeldMachine(Deque<Promise<Buffer>> work, Predicate<String> held) {
+  public HeldMachine(Deque<Promise<Buffer>> work, Predicate<String> held) {
     this.work = work;
     this.held = held;
   }
 
   /** An empty queue of commands. */
-  static Deque<Promise<Buffer>> noWork() {
+  public static Deque<Promise<Buffer>> noWork() {
     return new ArrayDeque<>();
   }
 

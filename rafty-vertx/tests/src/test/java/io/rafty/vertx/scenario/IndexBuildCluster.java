@@ -21,10 +21,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A simulated cluster of a service in which a test decides how long each server takes to build its index. */
-final class IndexBuildCluster {
+public final class IndexBuildCluster {
 
   /** The code that a server runs. */
-  enum Code {
+  public enum Code {
     INDEXED,
     WITHOUT_INDEX,
     /** Code whose digests differ from the digests of all other servers. */
@@ -54,16 +54,16 @@ final class IndexBuildCluster {
       return null;
     });
 
-  final SimCluster sim;
+  public final SimCluster sim;
   private final Map<String, Code> codes = new HashMap<>();
   private int written;
 
   /** Starts the servers, and gives each a snapshot with data, from which it must build its index after a restart. */
-  IndexBuildCluster(long seed, List<String> ids, Code code, UnaryOperator<RaftOptions> options) {
+  public IndexBuildCluster(long seed, List<String> ids, Code code, UnaryOperator<RaftOptions> options) {
     this(seed, Plant.NONE, ids, code, options);
   }
 
-  IndexBuildCluster(long seed, Plant plant, List<String> ids, Code code, UnaryOperator<RaftOptions> options) {
+  public IndexBuildCluster(long seed, Plant plant, List<String> ids, Code code, UnaryOperator<RaftOptions> options) {
     sim = SimCluster.of(seed).plant(new SlowPasses(plant.nodes())).unwrapped().withUnfitCode().limits(options);
     ids.forEach(id -> sim.add(id, ids));
     sim.servers().forEach(server -> start(server, code, 0));
@@ -72,31 +72,31 @@ final class IndexBuildCluster {
     sim.servers().forEach(server -> sim.await(server.node().snapshot()).close());
   }
 
-  SimServer leader() {
+  public SimServer leader() {
     return Story.leader(sim);
   }
 
-  Future<Void> write() {
+  public Future<Void> write() {
     SimServer leader = leader();
     Service<?, ?> service = code(leader) == Code.CHANGED_SCHEMA ? CHANGED
       : code(leader) == Code.WITHOUT_INDEX ? PLAIN : INDEXED;
     return service.on(leader.node()).request(new Put(written++));
   }
 
-  Code code(SimServer server) {
+  public Code code(SimServer server) {
     return codes.get(server.id());
   }
 
-  static boolean has(SimServer server, String condition) {
+  public static boolean has(SimServer server, String condition) {
     return server.running() && server.node().conditions().stream().anyMatch(each -> each.kind().equals(condition));
   }
 
-  static boolean isBuilding(SimServer server) {
+  public static boolean isBuilding(SimServer server) {
     return has(server, "index-building");
   }
 
   /** Kills the server if it runs, and starts it. Its build makes no progress for {@code buildMillis}. */
-  void start(SimServer server, Code code, long buildMillis) {
+  public void start(SimServer server, Code code, long buildMillis) {
     server.kill();
     codes.put(server.id(), code);
     long buildFrom = sim.world().millis() + buildMillis;

@@ -8,27 +8,27 @@ import java.time.Duration;
 import java.util.Map;
 
 /** A service whose reminders ring after a delay. Each command and each ring is an event. */
-final class Reminders {
+public final class Reminders {
 
   record Open(Map<Long, Long> deadlines) {
   }
 
-  record Event(long id, boolean rung, long due, long at) {
+  public record Event(long id, boolean rung, long due, long at) {
   }
 
-  record Remind(long millis) implements Command<Long> {
+  public record Remind(long millis) implements Command<Long> {
   }
 
-  record Ring(long id) implements Command<Void> {
+  public record Ring(long id) implements Command<Void> {
   }
 
-  record Time() implements Query<Long> {
+  public record Time() implements Query<Long> {
   }
 
-  record Waiting() implements Query<Integer> {
+  public record Waiting() implements Query<Integer> {
   }
 
-  static final Service<Open, Event> SERVICE = Service.create("reminders", Open.class, Event.class)
+  public static final Service<Open, Event> SERVICE = Service.create("reminders", Open.class, Event.class)
     .command(Remind.class, (open, remind, step) -> {
       long due = step.clusterMillis() + remind.millis();
       long id = step.newId();

@@ -15,12 +15,12 @@ import java.util.function.Function;
 /**
  * Releases of one application, which stores a list of items. Each release differs from {@link #FIRST} in its own way.
  */
-final class Shops {
+public final class Shops {
 
-  record Add(String item) implements Command<Void> {
+  public record Add(String item) implements Command<Void> {
   }
 
-  record Items() implements Query<List<String>> {
+  public record Items() implements Query<List<String>> {
   }
 
   record Line(String item, int count) {
@@ -37,7 +37,7 @@ final class Shops {
     }
   }
 
-  interface Corrected {
+  public interface Corrected {
     record Line(String item, int count, @Since(1) String note) {
     }
 
@@ -66,29 +66,29 @@ final class Shops {
   }
 
   @Removed("lines")
-  record Moved(@Since(1) Map<Long, String> items) {
+  public record Moved(@Since(1) Map<Long, String> items) {
   }
 
-  static final Service<?, Void> EMPTIED = Service.create("shop", Moved.class);
-  static final Service<?, Void> FIRST = shop(Shop.class, (shop, item) -> shop.lines.add(new Line(item, 1)),
+  public static final Service<?, Void> EMPTIED = Service.create("shop", Moved.class);
+  public static final Service<?, Void> FIRST = shop(Shop.class, (shop, item) -> shop.lines.add(new Line(item, 1)),
     shop -> items(shop.lines));
-  static final Service<?, Void> FORGOTTEN_SINCE = shop(Forgotten.Shop.class,
+  public static final Service<?, Void> FORGOTTEN_SINCE = shop(Forgotten.Shop.class,
     (shop, item) -> shop.lines.add(new Forgotten.Line(item, 1, "note")),
     shop -> shop.lines.stream().map(Forgotten.Line::item).toList());
-  static final Service<?, Void> WITH_SINCE = shop(Corrected.Shop.class,
+  public static final Service<?, Void> WITH_SINCE = shop(Corrected.Shop.class,
     (shop, item) -> shop.lines.add(new Corrected.Line(item, 1, "note")),
     shop -> shop.lines.stream().map(Corrected.Line::item).toList());
-  static final Service<?, Void> REORDERED = shop(Reordered.Shop.class,
+  public static final Service<?, Void> REORDERED = shop(Reordered.Shop.class,
     (shop, item) -> shop.lines.add(new Reordered.Line(1, item)),
     shop -> shop.lines.stream().map(Reordered.Line::item).toList());
-  static final Service<?, Void> CHANGED_TYPE = shop(AsSet.class, (shop, item) -> shop.lines.add(new Line(item, 1)),
-    shop -> items(shop.lines));
-  static final Service<?, Void> WITH_LOG = shop(WithLog.class,
+  public static final Service<?, Void> CHANGED_TYPE = shop(AsSet.class,
     (shop, item) -> shop.lines.add(new Line(item, 1)), shop -> items(shop.lines));
-  static final Service<?, Void> WITH_LOG_AS_SET = shop(WithLogAsSet.class,
+  public static final Service<?, Void> WITH_LOG = shop(WithLog.class,
+    (shop, item) -> shop.lines.add(new Line(item, 1)), shop -> items(shop.lines));
+  public static final Service<?, Void> WITH_LOG_AS_SET = shop(WithLogAsSet.class,
     (shop, item) -> shop.lines.add(new Line(item, 1)), shop -> items(shop.lines));
   /** A release that moves the items to a new collection. */
-  static final Service<Moving, Void> MIGRATING = Service.create("shop", Moving.class)
+  public static final Service<Moving, Void> MIGRATING = Service.create("shop", Moving.class)
     .migration(1, Moving::lines, (shop, line, step) -> shop.items.put(step.newId(), line.item))
     .command(Add.class, (shop, add, step) -> {
       if (step.version() == 0) {
@@ -101,13 +101,13 @@ final class Shops {
     .query(Items.class, (shop, query, now) ->
       now.version() == 0 ? items(shop.lines) : List.copyOf(shop.items.values()));
   /** The release after {@link #MIGRATING}, whose authors have not heard of {@link Service#requiresVersion}. */
-  static final Service<Moved, Void> WITHOUT_REQUIREMENT = Service.create("shop", Moved.class).version(2)
+  public static final Service<Moved, Void> WITHOUT_REQUIREMENT = Service.create("shop", Moved.class).version(2)
     .command(Add.class, (shop, add, step) -> {
       shop.items.put(step.newId(), add.item);
       return null;
     })
     .query(Items.class, (shop, query, now) -> List.copyOf(shop.items.values()));
-  static final Service<Moved, Void> WITHOUT_LINES = WITHOUT_REQUIREMENT.requiresVersion(1);
+  public static final Service<Moved, Void> WITHOUT_LINES = WITHOUT_REQUIREMENT.requiresVersion(1);
 
   private Shops() {
   }

@@ -17,20 +17,20 @@ import java.util.Map;
  * Gives each simulated server a heap. Servers with the same id in different clusters share one heap, as the groups of a
  * server do.
  */
-final class SimulatedHeaps implements Plant {
+public final class SimulatedHeaps implements Plant {
 
   private final Map<String, HeapUsage> heaps = new HashMap<>();
 
   /** Gives a server a new, empty heap for its next start. */
-  void reset(String server, long bytes) {
+  public void reset(String server, long bytes) {
     reset(server, bytes, HeapMeter.NONE);
   }
 
-  void reset(String server, long bytes, HeapMeter meter) {
+  public void reset(String server, long bytes, HeapMeter meter) {
     heaps.put(server, new HeapUsage(bytes, meter));
   }
 
-  HeapUsage of(String server) {
+  public HeapUsage of(String server) {
     return heaps.get(server);
   }
 

@@ -1,10 +1,10 @@
 package io.rafty.vertx.scenario;
 
+import io.rafty.vertx.mutation.Trial;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
-import io.rafty.vertx.sim.mutation.Trial;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -35,23 +35,23 @@ public abstract class Story {
     };
   }
 
-  SimCluster newCluster() {
+  public SimCluster newCluster() {
     return SimCluster.of(seed).plant(plant);
   }
 
-  static SimServer leader(SimCluster cluster) {
+  public static SimServer leader(SimCluster cluster) {
     cluster.runUntil("a leader", 10_000, () -> cluster.leader().isPresent());
     return cluster.leader().orElseThrow();
   }
 
   /** The voters that do not lead. */
-  static List<SimServer> followers(SimCluster cluster) {
+  public static List<SimServer> followers(SimCluster cluster) {
     SimServer leader = leader(cluster);
     return leader.state().configuration().voters().stream().map(cluster::server).filter(each -> each != leader)
       .toList();
   }
 
-  static void write(SimCluster cluster, String command) {
+  public static void write(SimCluster cluster, String command) {
     cluster.await(cluster.request(leader(cluster).id(), command));
   }
 }

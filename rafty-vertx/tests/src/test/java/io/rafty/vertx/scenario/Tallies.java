@@ -16,17 +16,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Three servers with a {@link Tally}, of which "a" leads at first. */
-final class Tallies {
+public final class Tallies {
 
-  final SimCluster cluster;
+  public final SimCluster cluster;
   /** The reported divergences, each in the form "reporter: member since index". */
-  final List<String> alarms = new ArrayList<>();
+  public final List<String> alarms = new ArrayList<>();
 
-  Tallies() {
+  public Tallies() {
     this(7);
   }
 
-  Tallies(long seed) {
+  public Tallies(long seed) {
     cluster = SimCluster.of(seed).machines(() -> new Tally(2))
       .limits(options -> options.setSessionTimeout(60_000).setSnapshots(options.getSnapshots().setLogBytes(0)));
     cluster.watch(new Observer() {
@@ -39,13 +39,13 @@ final class Tallies {
     });
   }
 
-  void start() {
+  public void start() {
     cluster.start("a", "b", "c");
     lead("a");
   }
 
   /** Starts other servers than the usual three. An id with "w" is a witness, and one with "r" a read replica. */
-  void start(String... ids) {
+  public void start(String... ids) {
     List<String> founders = Stream.of(ids).filter(id -> !id.startsWith("r")).toList();
     for (String id : ids) {
       SimServer server = cluster.add(id, founders);
@@ -57,14 +57,14 @@ final class Tallies {
   }
 
   /** The running servers that report that they are outvoted. */
-  List<String> outvoted() {
+  public List<String> outvoted() {
     return cluster.servers().stream().filter(server -> server.running()
       && server.node().conditions().stream().anyMatch(each -> each.kind().equals("outvoted"))).map(SimServer::id)
       .toList();
   }
 
   /** The kinds of requests that a server does not reject at once for being stopped. */
-  List<String> served(String id) {
+  public List<String> served(String id) {
     RaftNode node = cluster.server(id).node();
     Buffer zero = Buffer.buffer("0");
     Map<String, Future<?>> answers = new TreeMap<>(Map.of("command", node.request(zero), "read", node.read(zero),
@@ -75,71 +75,71 @@ final class Tallies {
     return List.copyOf(answers.keySet());
   }
 
-  void repair(String id) {
+  public void repair(String id) {
     cluster.await(leader().node().repair(id));
     cluster.run(15_000);
   }
 
-  void lead(String id) {
+  public void lead(String id) {
     cluster.run(5_000);
     cluster.await(cluster.server(id).node().transferLeadership(id));
     cluster.run(500);
   }
 
-  SimServer leader() {
+  public SimServer leader() {
     cluster.runUntil("a leader", 20_000, () -> cluster.leader().isPresent());
     return cluster.leader().orElseThrow();
   }
 
-  Future<Buffer> send(Object command) {
+  public Future<Buffer> send(Object command) {
     return cluster.request(leader().id(), command.toString());
   }
 
   /** Adds a number, and returns the log index of the command. */
-  long add(long number) {
+  public long add(long number) {
     cluster.await(send(number));
     return leader().state().lastApplied();
   }
 
   /** Keeps the cluster busy with 200 commands per second. */
-  void load(int millis) {
+  public void load(int millis) {
     for (int passed = 0; passed < millis; passed += 5) {
       send(1);
       cluster.run(5);
     }
   }
 
-  Future<Buffer> ask(String id) {
+  public Future<Buffer> ask(String id) {
     Future<Buffer> answer = cluster.server(id).node().read(Buffer.buffer());
     cluster.runUntil("an answer", 20_000, answer::isComplete);
     return answer;
   }
 
-  String read(String id) {
+  public String read(String id) {
     return cluster.await(ask(id)).toString();
   }
 
-  Tally tally(String id) {
+  public Tally tally(String id) {
     return (Tally) cluster.server(id).machine();
   }
 
-  void snapshot(String id) {
+  public void snapshot(String id) {
     cluster.await(cluster.server(id).node().snapshot()).close();
   }
 
-  void restart(String id) {
+  public void restart(String id) {
     cluster.server(id).kill();
     cluster.server(id).start();
     cluster.run(5_000);
   }
 
-  void replaceDisk(String id) {
+  public void replaceDisk(String id) {
     cluster.server(id).wipe();
     cluster.server(id).start();
     cluster.run(20_000);
   }
 
-  ClusterStatus status() {
+  public ClusterStatus status() {
     return cluster.await(ClusterStatus.of(leader().node()));
   }
 }

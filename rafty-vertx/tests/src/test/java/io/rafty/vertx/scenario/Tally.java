@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * Adds numbers. Version 1 decodes only numbers up to 9, and later versions decode all numbers. Versions before 3 fail
  * at the number 666.
  */
-final class Tally implements StateMachine {
+public final class Tally implements StateMachine {
 
   private final int version;
   private final Codec<Long> codec;
@@ -24,7 +24,7 @@ final class Tally implements StateMachine {
   private Future<Void> restoresAfter = Future.succeededFuture();
   private long sum;
 
-  Tally(int version) {
+  public Tally(int version) {
     this.version = version;
     this.codec = Codec.of(number -> Buffer.buffer(number.toString()), bytes -> {
       long number = Long.parseLong(bytes.toString());
@@ -38,39 +38,39 @@ final class Tally implements StateMachine {
     });
   }
 
-  Tally withoutCodec() {
+  public Tally withoutCodec() {
     namesCodec = false;
     return this;
   }
 
   /** Makes the results reveal nothing about the state, so that only the digest can show a divergence. */
-  Tally withDigestOnly() {
+  public Tally withDigestOnly() {
     hidesSum = true;
     digests = true;
     return this;
   }
 
   /** Appends spaces to the result of each command. */
-  Tally withPadding(int bytes) {
+  public Tally withPadding(int bytes) {
     padding = bytes;
     return this;
   }
 
   /** Changes the state on this server alone. */
-  void err(long by) {
+  public void err(long by) {
     sum += by;
   }
 
-  void holdRestoreUntil(Future<Void> released) {
+  public void holdRestoreUntil(Future<Void> released) {
     restoresAfter = released;
   }
 
-  long sum() {
+  public long sum() {
     return sum;
   }
 
   /** Makes the machine respond to garbage commands without decoding them. */
-  void takeGarbage() {
+  public void takeGarbage() {
     takesGarbage = true;
   }
 

@@ -8,13 +8,13 @@ import io.vertx.core.buffer.Buffer;
 import java.util.function.ToLongFunction;
 
 /** A state machine that takes time, as one that writes to a database does. */
-final class TimedMachine implements StateMachine {
+public final class TimedMachine implements StateMachine {
 
   private final SimCluster cluster;
   private final ToLongFunction<String> millis;
 
   /** Creates a machine for which each command takes the given number of milliseconds. */
-  TimedMachine(SimCluster cluster, ToLongFunction<String> millis) {
+  public TimedMachine(SimCluster cluster, ToLongFunction<String> millis) {
     this.cluster = cluster;
     this.millis = millis;
   }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * A {@link Journal} with bugs: it fails at each poisonous command, until a version that rejects that command is
  * deployed.
  */
-final class Application {
+public final class Application {
 
   /** Padding that makes a command take up room in the log, but not in the state. */
   static final String PADDING = " ".repeat(100);
@@ -24,17 +24,17 @@ final class Application {
   private int fixed;
 
   /** Returns a new command at which all versions deployed so far fail. */
-  String poison() {
+  public String poison() {
     return POISON + ++bugs;
   }
 
   /** Deploys a fix: processes that start from now on reject all poisonous commands that were created so far. */
-  void fix() {
+  public void fix() {
     fixed = bugs;
   }
 
   /** Returns the state machine for a process that starts now. */
-  StateMachine machine() {
+  public StateMachine machine() {
     return new Version(new Journal(), fixed);
   }
 

@@ -18,10 +18,10 @@ public final class BatchRules {
   public static final String NAME = "well-formed batches";
 
   /** Events for the {@link Coverage}. */
-  static final String BATCHES = "batches of commands forwarded";
-  static final String PARTIAL_RESPONSES = "responses to a part of a batch";
-  static final String SHARED_RESPONSES = "responses with several outcomes";
-  static final String REJECTIONS = "commands of a batch rejected";
+  public static final String BATCHES = "batches of commands forwarded";
+  public static final String PARTIAL_RESPONSES = "responses to a part of a batch";
+  public static final String SHARED_RESPONSES = "responses with several outcomes";
+  public static final String REJECTIONS = "commands of a batch rejected";
 
   /** No larger command is urgent, whatever its state machine says. */
   private static final int URGENT_BYTES = 1024;

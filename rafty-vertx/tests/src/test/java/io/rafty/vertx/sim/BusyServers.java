@@ -20,9 +20,9 @@ import java.util.stream.IntStream;
  * Servers on which work takes time. Each server has one event loop for all of its groups. Each group is a cluster of
  * its own, with its own disks, links and invariants. Servers are numbered from 0.
  */
-final class BusyServers {
+public final class BusyServers {
 
-  static final KvCommand SMALL_PUT = KvCommand.put("load", Buffer.buffer(new byte[20]), KvCommand.ANY);
+  public static final KvCommand SMALL_PUT = KvCommand.put("load", Buffer.buffer(new byte[20]), KvCommand.ANY);
 
   private static final long CHECK_MICROS = 1_000;
 
@@ -34,7 +34,7 @@ final class BusyServers {
   private long answered;
 
   /** Starts the servers. If there is only one group, it runs as a plain node. */
-  BusyServers(long seed, Plant plant, int servers, int groupCount, UnaryOperator<RaftOptions> options) {
+  public BusyServers(long seed, Plant plant, int servers, int groupCount, UnaryOperator<RaftOptions> options) {
     world = new World(seed);
     random = world.split("busy servers");
     for (int i = 0; i < servers; i++) {
@@ -61,47 +61,47 @@ final class BusyServers {
     return world;
   }
 
-  RandomGenerator random() {
+  public RandomGenerator random() {
     return random;
   }
 
-  List<SimCluster> groups() {
+  public List<SimCluster> groups() {
     return groups;
   }
 
-  List<SimEventLoop> loops() {
+  public List<SimEventLoop> loops() {
     return loops;
   }
 
   /** Returns the number of the server that runs a node. */
-  int numberOf(SimServer node) {
+  public int numberOf(SimServer node) {
     return numbers.get(node.id());
   }
 
   /** The leader of the first group. */
-  SimServer leader() {
+  public SimServer leader() {
     return groups.get(0).leader().orElseThrow();
   }
 
   /** Waits until each group has a leader, and the first elections are long past. */
-  BusyServers settle() {
+  public BusyServers settle() {
     runUntil("each group has a leader", 30_000, this::allHaveLeaders);
     run(3_000 + random.nextLong(1_000));
     return this;
   }
 
-  boolean allHaveLeaders() {
+  public boolean allHaveLeaders() {
     return groups.stream().allMatch(group -> group.leader().isPresent());
   }
 
   /** From now on, each group must keep its leader. */
-  BusyServers expectSteadyLeaders() {
+  public BusyServers expectSteadyLeaders() {
     groups.forEach(group -> group.watch(new SteadyLeader(group.leader().orElseThrow())));
     return this;
   }
 
   /** Pauses a server for {@code millis}, starting after {@code afterMillis}. */
-  void pause(int server, long afterMillis, long millis) {
+  public void pause(int server, long afterMillis, long millis) {
     world.after(1000 * afterMillis, () -> {
       world.tell("server " + server + " is paused for " + millis + " ms");
       loops.get(server).stop();
@@ -110,13 +110,13 @@ final class BusyServers {
   }
 
   /** Starves a server of CPU time from now on. */
-  Starvation starve(int server, long longestWaitMillis) {
+  public Starvation starve(int server, long longestWaitMillis) {
     world.tell("server " + server + " is starved, and waits up to " + longestWaitMillis + " ms for the CPU");
     return Starvation.begin(world, world.split(), loops.get(server), longestWaitMillis);
   }
 
   /** Sends a node the same command or read many times, all at once, as if from another thread. */
-  void send(SimServer node, int times, KvCommand request) {
+  public void send(SimServer node, int times, KvCommand request) {
     Buffer body = KvCommand.CODEC.encode(request);
     for (int i = 0; i < times; i++) {
       (request.operation() == KvCommand.Operation.GET ? node.node().read(body) : node.node().request(body))
@@ -125,23 +125,23 @@ final class BusyServers {
   }
 
   /** From now on, sends small commands to the leaders of random groups, whether or not they respond. */
-  void sendSteadily(int perSecond) {
+  public void sendSteadily(int perSecond) {
     groups.get(random.nextInt(groups.size())).leader().ifPresent(leader -> send(leader, 1, SMALL_PUT));
     world.after(random.nextLong(2_000_000 / perSecond), () -> sendSteadily(perSecond));
   }
 
   /** The number of requests that have succeeded. */
-  long answered() {
+  public long answered() {
     return answered;
   }
 
-  void run(long millis) {
+  public void run(long millis) {
     long end = world.millis() + millis;
     runUntil("the time is over", millis + 1, () -> world.millis() >= end);
   }
 
   /** Runs all groups until the condition holds, and returns how many milliseconds that took. */
-  long runUntil(String what, long withinMillis, BooleanSupplier condition) {
+  public long runUntil(String what, long withinMillis, BooleanSupplier condition) {
     long began = world.millis();
     while (!condition.getAsBoolean()) {
       if (world.millis() - began >= withinMillis) {

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** Plays random faults as the mix defines them, and restarts servers that are down after a while. */
-final class Chaos {
+public final class Chaos {
 
   private static final long RESTART_MICROS = 300_000;
 
@@ -82,7 +82,7 @@ final class Chaos {
     }
   }
 
-  Chaos(SimCluster cluster, Mix mix, Rarities rarities, Selection selection) {
+  public Chaos(SimCluster cluster, Mix mix, Rarities rarities, Selection selection) {
     this.cluster = cluster;
     this.world = cluster.world();
     this.mix = mix;
@@ -116,7 +116,7 @@ final class Chaos {
       .with(neighbour.isPresent() ? 4 : 0, fault -> neighbour.ifPresent(other -> other.mixUp(fault)));
   }
 
-  void begin() {
+  public void begin() {
     cluster.network().weather(mix.weather());
     world.after(mix.calmStartMillis() * 1000, faults::next);
     world.after(RARE_GAP_MILLIS * 1000, rareFaults::next);
@@ -257,7 +257,7 @@ final class Chaos {
   }
 
   /** Ends all faults, and starts all servers that are down. */
-  void end() {
+  public void end() {
     over = true;
     world.tell("all faults end");
     cluster.heal();

@@ -27,7 +27,7 @@ public final class Circumstances {
   private static final long MAX_PAUSE_MICROS = 1_500_000;
 
   /** After this many impairments, each kind has affected the leader and a follower. */
-  static final int TURNS = 2 * Impairment.values().length;
+  public static final int TURNS = 2 * Impairment.values().length;
 
   private final SimCluster cluster;
   private final Workload workload;
@@ -76,21 +76,21 @@ public final class Circumstances {
   }
 
   /** The varied seeds from this seed on, without an end. */
-  static LongStream seedsFrom(long first) {
+  public static LongStream seedsFrom(long first) {
     return LongStream.iterate(Math.max(first, FIRST_SEED), seed -> seed + 1).filter(Circumstances::isVaried);
   }
 
   /** The varied seeds that reach the most pairs: they draw all options, and impair the leader first. */
-  static LongStream richSeeds(Workload workload) {
+  public static LongStream richSeeds(Workload workload) {
     return seedsFrom(FIRST_SEED).filter(Circumstances::beginsWithLeader)
       .filter(seed -> optionsOf(seed, workload).equals(workload.drawn()));
   }
 
-  boolean isVaried() {
+  public boolean isVaried() {
     return isVaried;
   }
 
-  Impairments impairments() {
+  public Impairments impairments() {
     return impairments;
   }
 
@@ -132,7 +132,7 @@ public final class Circumstances {
   }
 
   /** Replaces the current impairment by the next one. For a run that decides itself how long each one lasts. */
-  void impairNext() {
+  public void impairNext() {
     impairments.begin(round.remove(random.nextInt(round.size())), isLeadersRound);
     if (round.isEmpty()) {
       round.addAll(List.of(Impairment.values()));

@@ -11,35 +11,35 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The claims of periodic jobs that have succeeded in a simulated cluster, with their cluster time. */
-final class ClaimLog {
+public final class ClaimLog {
 
-  record Claim(String map, long clusterMillis, long token) {
+  public record Claim(String map, long clusterMillis, long token) {
   }
 
   /** The claims, by their log index. */
   private final Map<Long, Claim> claims = new TreeMap<>();
 
-  static Command withoutLimits(Buffer bytes) {
+  public static Command withoutLimits(Buffer bytes) {
     Command command = Command.decode(bytes);
     return command instanceof Command.Limited limited ? limited.command() : command;
   }
 
   /** False for a write to the records of the jobs. */
-  static boolean isClaim(Command.Put put) {
+  public static boolean isClaim(Command.Put put) {
     return !put.map().equals("job/");
   }
 
-  static long token(Command.Put claim) {
+  public static long token(Command.Put claim) {
     return Long.parseLong(claim.value().toString().split(" ")[0]);
   }
 
   /** The claims of one job, in order. A claim that was shortened appears again, with the same token. */
-  List<Claim> of(String job) {
+  public List<Claim> of(String job) {
     return claims.values().stream().filter(claim -> claim.map().equals("job/" + job)).toList();
   }
 
   /** Creates the state machine of one server. */
-  StateMachine newMachine() {
+  public StateMachine newMachine() {
     return new Recorder();
   }
 

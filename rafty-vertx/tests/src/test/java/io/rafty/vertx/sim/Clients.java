@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
  * sometimes retries a rejected operation at another server. It retries an operation of unknown outcome only with the
  * same key and index: otherwise the cluster could execute it twice.
  */
-final class Clients {
+public final class Clients {
 
   private static final long PATIENCE_MICROS = 8_000_000;
 
@@ -52,7 +52,7 @@ final class Clients {
   private boolean stopped;
   private int pending;
 
-  Clients(SimCluster cluster, int count, int keys, long thinkMicros) {
+  public Clients(SimCluster cluster, int count, int keys, long thinkMicros) {
     this.cluster = cluster;
     this.random = cluster.world().split();
     this.reading = new Reading(cluster);
@@ -63,15 +63,15 @@ final class Clients {
     }
   }
 
-  History history() {
+  public History history() {
     return history;
   }
 
-  void stop() {
+  public void stop() {
     stopped = true;
   }
 
-  boolean idle() {
+  public boolean idle() {
     return stopped && pending == 0;
   }
 

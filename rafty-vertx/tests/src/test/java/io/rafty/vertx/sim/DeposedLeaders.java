@@ -11,7 +11,7 @@ import io.vertx.core.buffer.Buffer;
  * read to each server that still leads an earlier term. Whatever lease that server believes it has, it must not serve
  * the read in that term.
  */
-final class DeposedLeaders implements Observer {
+public final class DeposedLeaders implements Observer {
 
   static final String DEPOSED = "deposed leaders";
 
@@ -20,7 +20,7 @@ final class DeposedLeaders implements Observer {
   private final SimCluster cluster;
   private long term;
 
-  DeposedLeaders(SimCluster cluster) {
+  public DeposedLeaders(SimCluster cluster) {
     this.cluster = cluster;
   }
 

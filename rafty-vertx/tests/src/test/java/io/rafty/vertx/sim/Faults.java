@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** Failures of links, processes and disks. */
-final class Faults {
+public final class Faults {
 
   private final Chaos chaos;
   private final SimCluster cluster;
@@ -19,7 +19,7 @@ final class Faults {
     this.cluster = cluster;
   }
 
-  static Optional<SimServer> randomServer(SimCluster cluster, RandomGenerator random) {
+  public static Optional<SimServer> randomServer(SimCluster cluster, RandomGenerator random) {
     List<SimServer> running = cluster.servers().stream().filter(SimServer::running).toList();
     return running.isEmpty() ? Optional.empty() : Optional.of(running.get(random.nextInt(running.size())));
   }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /** The features that a {@link SimRun} combines. Most bugs in production appear only where two features meet. */
-enum Feature {
+public enum Feature {
 
   /** The logs write through a journal, and a majority bootstraps the cluster while a server is down. */
   GROUP,
@@ -25,7 +25,7 @@ enum Feature {
   ERASURE;
 
   /** Returns the name of each pair of these features, as {@link Coverage} counts it. */
-  static List<String> pairs(Set<Feature> features) {
+  public static List<String> pairs(Set<Feature> features) {
     return features.stream().sorted().flatMap(one -> features.stream().sorted()
       .filter(other -> one.compareTo(other) < 0).map(other -> "features: " + one + " with " + other)).toList();
   }

@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim;
 
 /** A condition in which a member keeps running, but works or communicates only in part. */
-enum Impairment {
+public enum Impairment {
 
   /** Each operation of its disks takes longer, by up to about an election timeout. */
   SLOW_DISK,

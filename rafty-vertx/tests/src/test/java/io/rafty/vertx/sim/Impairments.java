@@ -7,7 +7,7 @@ import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
 /** Impairs one member of a cluster at a time. An impairment outlasts {@link SimCluster#heal}. */
-final class Impairments {
+public final class Impairments {
 
   private static final long MAX_DISK_MICROS = 400_000;
   private static final long MAX_LINK_MICROS = 200_000;
@@ -20,7 +20,7 @@ final class Impairments {
    * @param isFirewall whether a direction fails only for the connections that are opened in that direction
    * @param severity   between 0 and 1, for a slow member
    */
-  record Active(Impairment kind, String member, boolean wasLeader, String other, boolean isOutbound,
+  public record Active(Impairment kind, String member, boolean wasLeader, String other, boolean isOutbound,
                 boolean isFirewall, double severity) {
   }
 
@@ -33,7 +33,7 @@ final class Impairments {
     this.random = cluster.world().split("impairments");
   }
 
-  Optional<Active> active() {
+  public Optional<Active> active() {
     return active;
   }
 
@@ -70,7 +70,7 @@ final class Impairments {
   }
 
   /** Ends the current impairment, and with it any other fault of the same links. */
-  void end() {
+  public void end() {
     active.ifPresent(now -> {
       cluster.world().tell("the impairment of " + now.member() + " ends");
       forEachLink(now, (from, to) -> {

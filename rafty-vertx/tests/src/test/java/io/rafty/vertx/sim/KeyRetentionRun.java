@@ -99,7 +99,7 @@ public final class KeyRetentionRun {
     play(seed, plant);
   }
 
-  static Coverage play(long seed, Plant plant) {
+  public static Coverage play(long seed, Plant plant) {
     KeyRetentionRun run = new KeyRetentionRun(seed, plant);
     run.play();
     return run.cluster.coverage();

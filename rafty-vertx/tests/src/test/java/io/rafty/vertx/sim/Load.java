@@ -3,10 +3,10 @@ package io.rafty.vertx.sim;
 import io.vertx.core.buffer.Buffer;
 
 /** Callers that send commands to the leader at a steady rate, without waiting for the responses to earlier commands. */
-final class Load {
+public final class Load {
 
-  static final int PER_SECOND = 100;
-  static final int BYTES = 2_000;
+  public static final int PER_SECOND = 100;
+  public static final int BYTES = 2_000;
 
   private final SimCluster cluster;
   private boolean begun;
@@ -14,11 +14,11 @@ final class Load {
   private long answered;
   private long lastAnswer;
 
-  Load(SimCluster cluster) {
+  public Load(SimCluster cluster) {
     this.cluster = cluster;
   }
 
-  void begin() {
+  public void begin() {
     if (!begun) {
       begun = true;
       lastAnswer = cluster.world().millis();
@@ -35,7 +35,7 @@ final class Load {
     cluster.world().after(1_000_000 / PER_SECOND, this::send);
   }
 
-  long answered() {
+  public long answered() {
     return answered;
   }
 

@@ -6,19 +6,19 @@ import io.rafty.vertx.sim.RequestHistory.Call;
 import io.vertx.core.Future;
 
 /** Asks for changes of members: the result is "the members, once the change is committed" ({@code RaftNode}). */
-final class MemberRequests {
+public final class MemberRequests {
 
-  static final String TRUE_CHANGES = "true changes";
+  public static final String TRUE_CHANGES = "true changes";
 
   private final SimCluster cluster;
   private final RequestHistory history;
 
-  MemberRequests(SimCluster cluster, RequestHistory history) {
+  public MemberRequests(SimCluster cluster, RequestHistory history) {
     this.cluster = cluster;
     this.history = history;
   }
 
-  Future<Configuration> ask(SimServer asked, MembershipChange change) {
+  public Future<Configuration> ask(SimServer asked, MembershipChange change) {
     Call call = history.begin(asked, "the change " + change.toJson());
     return call.awaitsInTime(asked.node().changeMembers(change))
       .onFailure(cause -> call.demandTypedFailure(TRUE_CHANGES, cause))

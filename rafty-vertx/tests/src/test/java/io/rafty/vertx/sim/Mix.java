@@ -36,16 +36,16 @@ import java.util.random.RandomGenerator;
  * @param pendingBytes    limit of uncommitted commands
  * @param sessionMillis   timeout of unused sessions; 0 for none
  */
-record Mix(int clients, int keys, long thinkMillis, long calmStartMillis, long gapMillis, int partitions, int crashes,
-           int kills, int pauses, int blackouts, int disks, int members, Network.Weather weather, double slowDisks,
-           double drift, int entriesPerBatch, int window, long tailBytes, int segmentBytes, boolean leases,
-           long snapshotBytes, int chunkBytes, boolean preferences, boolean witness, long pendingBytes,
-           int sessionMillis) {
+public record Mix(int clients, int keys, long thinkMillis, long calmStartMillis, long gapMillis, int partitions,
+                  int crashes, int kills, int pauses, int blackouts, int disks, int members, Network.Weather weather,
+                  double slowDisks, double drift, int entriesPerBatch, int window, long tailBytes, int segmentBytes,
+                  boolean leases, long snapshotBytes, int chunkBytes, boolean preferences, boolean witness,
+                  long pendingBytes, int sessionMillis) {
 
   /** Longer than a run. */
   private static final int LASTING = 600_000;
 
-  static Mix draw(RandomGenerator random) {
+  public static Mix draw(RandomGenerator random) {
     boolean calm = random.nextInt(10) == 0;
     boolean crowded = random.nextInt(25) == 0;
     return new Mix(crowded ? 40 : 1 + random.nextInt(6), 1 + random.nextInt(4), 60 + random.nextInt(400),
@@ -63,7 +63,7 @@ record Mix(int clients, int keys, long thinkMillis, long calmStartMillis, long g
   }
 
   /** The exact bound by which one clock may be faster than another, without a margin. */
-  double clockBound() {
+  public double clockBound() {
     return (1 + drift) / (1 - drift) - 1;
   }
 

@@ -9,10 +9,10 @@ import java.util.Map;
  * Simulates stale DNS caches. After a name has moved to another machine, each server keeps using the old record until
  * that record expires in its cache.
  */
-final class Names {
+public final class Names {
 
   /** An address at which nothing answers, because the old machine is gone. */
-  static final String SILENCE = "a black hole";
+  public static final String SILENCE = "a black hole";
 
   private final World world;
   private final Map<List<String>, String> stale = new HashMap<>();
@@ -22,7 +22,7 @@ final class Names {
   }
 
   /** For the given time, routes the caller's requests for {@code name} to the address {@code instead}. */
-  void mislead(SimServer caller, String name, String instead, long micros) {
+  public void mislead(SimServer caller, String name, String instead, long micros) {
     List<String> key = List.of(caller.id(), name);
     stale.put(key, instead);
     world.after(micros, () -> stale.remove(key));

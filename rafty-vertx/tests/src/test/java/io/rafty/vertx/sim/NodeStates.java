@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The states in which the package {@code node} behaves differently. They are read between two tasks of a server. */
-enum NodeStates {
+public enum NodeStates {
 
   LEADING(node -> node.leads()),
   NEW_LEADER(node -> node.core.isNewLeader()),
@@ -57,7 +57,7 @@ enum NodeStates {
   /** The role in which a state begins. The state may outlast that role, so no probe asks for the role. */
   static final Set<NodeStates> OF_LEADERS = EnumSet.range(LEADING, TRANSACTIONS_UNCOMMITTED);
   static final Set<NodeStates> OF_OTHER_SERVERS = EnumSet.range(NO_LEADER, RESULTS_HELD);
-  static final StatePairs<Set<NodeStates>> PAIRS = declarePairs();
+  public static final StatePairs<Set<NodeStates>> PAIRS = declarePairs();
 
   /** A running node, with its {@code NodeLoop}. */
   private record Node(SimServer server, Object loop, RaftCore core, List<String> conditions) {
@@ -117,7 +117,7 @@ enum NodeStates {
     return Stream.of(states).map(NodeStates::name).toList();
   }
 
-  static boolean isMissing(NodeStates first, NodeStates second) {
+  public static boolean isMissing(NodeStates first, NodeStates second) {
     return PAIRS.isMissing(first.name(), second.name());
   }
 

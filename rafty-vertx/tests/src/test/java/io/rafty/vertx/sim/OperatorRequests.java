@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
  * and the status. Requests come in bursts, so that they overlap, and mostly go to one server. A burst also follows
  * events of a node, so that requests meet elections, changes of members and snapshots in progress.
  */
-final class OperatorRequests implements Observer {
+public final class OperatorRequests implements Observer {
 
   /** A name that no server has. */
   private static final String NOBODY = "nobody";

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** Changes that operators make to a cluster, and damage that they must repair. */
-final class Operators {
+public final class Operators {
 
   private static final int LARGEST_CLUSTER = 7;
   static final int MAX_SERVERS = 10;
@@ -318,7 +318,7 @@ final class Operators {
     });
   }
 
-  static double clockRate(RandomGenerator random, Mix mix) {
+  public static double clockRate(RandomGenerator random, Mix mix) {
     return 1 + mix.drift() * (random.nextDouble() - 0.5) * 2;
   }
 }

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  *
  * @param values the values, by the option names that the manual uses
  */
-record OptionEnds(SortedMap<String, Number> values) {
+public record OptionEnds(SortedMap<String, Number> values) {
 
   static final OptionEnds NONE = new OptionEnds(new TreeMap<>());
 
@@ -78,7 +78,7 @@ record OptionEnds(SortedMap<String, Number> values) {
    * Sets about a third of the options to their minimum or maximum. The timer options and the options in {@code kept}
    * are left alone.
    */
-  static OptionEnds draw(RandomGenerator random, Set<String> kept) {
+  public static OptionEnds draw(RandomGenerator random, Set<String> kept) {
     SortedMap<String, Number> values = new TreeMap<>();
     RANGES.keySet().stream().filter(name -> !kept.contains(name) && !TIMERS.contains(name) && !ADDED.contains(name))
       .forEach(name -> draw(random, name, values));
@@ -97,7 +97,7 @@ record OptionEnds(SortedMap<String, Number> values) {
    * Adds timer options, with values up to the limits of their ranges. To keep the simulation fast, an election timeout
    * spans at most 300 heartbeats, and snapshots are not throttled if heartbeats are frequent.
    */
-  OptionEnds withTimers(RandomGenerator random) {
+  public OptionEnds withTimers(RandomGenerator random) {
     Range range = RANGES.get("minElectionTimeout");
     long usual = RaftOptions.DEFAULT_MIN_ELECTION_TIMEOUT;
     long shortest = pick(random, range.min.longValue(), usual, usual, range.max.longValue());
@@ -115,7 +115,7 @@ record OptionEnds(SortedMap<String, Number> values) {
     return choices[random.nextInt(choices.length)];
   }
 
-  RaftOptions applyTo(RaftOptions options) {
+  public RaftOptions applyTo(RaftOptions options) {
     if (values.isEmpty()) {
       return options;
     }

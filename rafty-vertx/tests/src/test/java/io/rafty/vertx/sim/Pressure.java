@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * state whenever a server has entered the first. At the end, a server in the first state is cut off for longer than
  * any timeout.
  */
-final class Pressure {
+public final class Pressure {
 
   /** A provocation may cause the first state again. Without this pause, the cluster would never recover. */
   private static final long MIN_AIMING_GAP_MILLIS = 700;
@@ -40,11 +40,11 @@ final class Pressure {
   private static final long PROGRESS_MILLIS = 10_000;
 
   /** The pair of states that a seed aims at. Consecutive seeds go through all ordered pairs. */
-  record Aim(NodeStates first, NodeStates second) {
+  public record Aim(NodeStates first, NodeStates second) {
 
-    static final int COUNT = NodeStates.values().length * NodeStates.values().length;
+    public static final int COUNT = NodeStates.values().length * NodeStates.values().length;
 
-    static Aim of(long seed) {
+    public static Aim of(long seed) {
       NodeStates[] all = NodeStates.values();
       int first = Math.floorMod(seed, all.length);
       return new Aim(all[first], all[(Math.floorMod(seed, COUNT) / all.length + 7 * first + 1) % all.length]);

@@ -15,9 +15,9 @@ import java.util.random.RandomGenerator;
  * @param neighbour   whether a second cluster runs in the same network, and addresses move between them
  * @param late        share of commands that a state machine executes slowly
  */
-record Rarities(int copies, int halves, int damage, int suspensions, boolean neighbour, double late) {
+public record Rarities(int copies, int halves, int damage, int suspensions, boolean neighbour, double late) {
 
-  static final Rarities NONE = new Rarities(0, 0, 0, 0, false, 0);
+  public static final Rarities NONE = new Rarities(0, 0, 0, 0, false, 0);
 
   /** No suspensions with leases: leases are not safe if clocks stop, as the manual says. */
   static Rarities draw(RandomGenerator random, boolean leases) {

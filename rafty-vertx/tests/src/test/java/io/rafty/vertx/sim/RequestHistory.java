@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * The requests of operators, and the facts against which their results are checked. It only observes, so it changes no
  * run. A broken promise is reported at the end of the run, because an invariant that fails earlier names the cause.
  */
-final class RequestHistory implements Observer {
+public final class RequestHistory implements Observer {
 
   static final String REQUESTS_END = "requests end";
 
@@ -161,7 +161,7 @@ final class RequestHistory implements Observer {
   private long committed;
   private boolean hasDeadlines;
 
-  RequestHistory(SimCluster cluster) {
+  public RequestHistory(SimCluster cluster) {
     this.cluster = cluster;
     cluster.watch(this);
   }
@@ -230,7 +230,7 @@ final class RequestHistory implements Observer {
   }
 
   /** Throws if a promise was broken. The log is that of a leader whose members are up to date. */
-  void check(List<LogEntry> log) {
+  public void check(List<LogEntry> log) {
     finalChecks.forEach(check -> check.accept(log));
     violation.ifPresent(broken -> {
       throw broken;

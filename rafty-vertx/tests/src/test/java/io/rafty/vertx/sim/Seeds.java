@@ -12,12 +12,12 @@ import java.util.stream.LongStream;
  * Runs seeds on all cores, starting at {@code -Drafty.sim.from=S}. With {@code -Drafty.sim.seed=S}, runs only that
  * seed, and shows its events.
  */
-final class Seeds {
+public final class Seeds {
 
   private Seeds() {
   }
 
-  static void check(String test, long count, LongConsumer run) {
+  public static void check(String test, long count, LongConsumer run) {
     Long single = Long.getLong("rafty.sim.seed");
     if (single != null) {
       run.accept(single);
@@ -27,12 +27,12 @@ final class Seeds {
   }
 
   /** Runs {@code count} seeds, starting at {@code from}. */
-  static void check(String test, long from, long count, LongConsumer run) {
+  public static void check(String test, long from, long count, LongConsumer run) {
     check(test, LongStream.range(from, from + count), run);
   }
 
   /** Runs these seeds. */
-  static void check(String test, LongStream seeds, LongConsumer run) {
+  public static void check(String test, LongStream seeds, LongConsumer run) {
     List<Optional<String>> outcomes = seeds.parallel().mapToObj(seed -> failure(seed, run))
       .peek(outcome -> outcome.ifPresent(System.out::println)).toList();
     List<String> failures = outcomes.stream().flatMap(Optional::stream).toList();

@@ -81,11 +81,11 @@ public final class SharedRun {
   }
 
   /** The events that have happened. */
-  Coverage coverage() {
+  public Coverage coverage() {
     return cluster.coverage();
   }
 
-  long digest() {
+  public long digest() {
     return cluster.world().digest();
   }
 

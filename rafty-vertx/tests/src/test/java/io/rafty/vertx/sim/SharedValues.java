@@ -13,7 +13,7 @@ import java.util.function.LongConsumer;
  * linearizable if each of two values was there before the last operation on the other began (Gibbons and Korach,
  * Testing Shared Memories, 1997), or if an operation within the zone of a value did not find it.
  */
-final class SharedValues {
+public final class SharedValues {
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -61,25 +61,25 @@ final class SharedValues {
   private final Map<String, List<Miss>> misses = new HashMap<>();
 
   /** A write begins; its outcome may remain unknown. */
-  void writeBegun(String key, String value, long now) {
+  public void writeBegun(String key, String value, long now) {
     written.computeIfAbsent(key, first -> new TreeMap<>()).put(value, new Zone(value, now));
   }
 
   /** The write was acknowledged. */
-  void writeDone(String key, String value, long now) {
+  public void writeDone(String key, String value, long now) {
     Zone zone = written.get(key).get(value);
     zone.firstEnd = Math.min(zone.firstEnd, now);
   }
 
   /** The write was rejected, and will never take effect. */
-  void writeRejected(String key, String value) {
+  public void writeRejected(String key, String value) {
     Zone zone = written.get(key).get(value);
     zone.rejected = true;
     check(zone.firstEnd == NEVER, key + " had " + value + ", although its write was rejected");
   }
 
   /** An operation has found a value. */
-  void found(String key, String value, long begin, long now) {
+  public void found(String key, String value, long begin, long now) {
     Zone zone = written.getOrDefault(key, Map.of()).get(value);
     check(zone != null && !zone.rejected, key + " has " + value + ", which was never written");
     check(begin <= zone.removedAt, key + " had " + value + " at " + begin + ", which was gone by " + zone.removedAt);
@@ -88,7 +88,7 @@ final class SharedValues {
   }
 
   /** An operation has found a value, and removed or replaced it. */
-  void foundAndRemoved(String key, String value, long begin, long now) {
+  public void foundAndRemoved(String key, String value, long begin, long now) {
     found(key, value, begin, now);
     Zone zone = written.get(key).get(value);
     check(zone.removedAt == NEVER, key + " had " + value + ", which was removed twice");
@@ -101,19 +101,19 @@ final class SharedValues {
   }
 
   /** An operation has found nothing. */
-  void foundNothing(String key, long begin, long now) {
+  public void foundNothing(String key, long begin, long now) {
     foundOther(key, "", begin, now);
   }
 
   /** An operation begins that may remove any value; the caller passes its end to the result. */
-  LongConsumer clearBegun(String key, long now) {
+  public LongConsumer clearBegun(String key, long now) {
     Removal removal = new Removal(now);
     removals.computeIfAbsent(key, first -> new ArrayList<>()).add(removal);
     return end -> removal.end = end;
   }
 
   /** For a variable whose values only such an operation removes: it may be empty only after one of them. */
-  void checkLasting(String key) {
+  public void checkLasting(String key) {
     for (Zone zone : written.getOrDefault(key, Map.of()).values()) {
       for (Miss miss : misses.getOrDefault(key, List.of())) {
         boolean removed = removals.getOrDefault(key, List.of()).stream()
@@ -125,7 +125,7 @@ final class SharedValues {
   }
 
   /** Checks that the operations have a linearizable order. */
-  void check() {
+  public void check() {
     written.forEach((key, zones) -> {
       for (Zone one : zones.values()) {
         for (Zone other : zones.values()) {

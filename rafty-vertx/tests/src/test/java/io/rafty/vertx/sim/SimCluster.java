@@ -150,7 +150,7 @@ public final class SimCluster {
    * The same in one of so many seeds, with connections that the seed draws, and in this share of them a proxy.
    * Each start may be an upgrade or a downgrade, after which the server reads batches of commands or does not.
    */
-  SimCluster overHttpInOneOf(int seeds, double proxies) {
+  public SimCluster overHttpInOneOf(int seeds, double proxies) {
     RandomGenerator random = world.split("transport");
     startsOldRelease = server -> random.nextInt(4) == 0;
     return random.nextInt(seeds) > 0 ? this : overHttp(new Host.Tuning(random.nextBoolean() ? 128 << 10 : 4 << 20,
@@ -158,7 +158,7 @@ public final class SimCluster {
   }
 
   /** Decides at each start of a server whether its production transport behaves like that of f0f00534. */
-  SimCluster startingOldRelease(Predicate<SimServer> old) {
+  public SimCluster startingOldRelease(Predicate<SimServer> old) {
     startsOldRelease = old;
     return this;
   }
@@ -167,7 +167,7 @@ public final class SimCluster {
     return startsOldRelease.test(server);
   }
 
-  Optional<Host.Tuning> http() {
+  public Optional<Host.Tuning> http() {
     return http;
   }
 
@@ -177,7 +177,7 @@ public final class SimCluster {
   }
 
   /** Lets the logs of all servers write through a journal, as those of busy groups do. */
-  SimCluster withJournals() {
+  public SimCluster withJournals() {
     journals = true;
     return this;
   }
@@ -205,7 +205,7 @@ public final class SimCluster {
   }
 
   /** For recorded seeds, whose runs would change with any further operation of a disk. */
-  SimCluster withoutAppliedMarks() {
+  public SimCluster withoutAppliedMarks() {
     appliedMarks = false;
     return this;
   }
@@ -220,7 +220,7 @@ public final class SimCluster {
   }
 
   /** Puts the snapshots on another file system than the log. */
-  SimCluster onTwoFileSystems() {
+  public SimCluster onTwoFileSystems() {
     twoFileSystems = true;
     return this;
   }
@@ -356,7 +356,7 @@ public final class SimCluster {
     return network;
   }
 
-  Names names() {
+  public Names names() {
     return names;
   }
 
@@ -560,7 +560,7 @@ public final class SimCluster {
   }
 
   /** Adds an event of a server to the story. */
-  void tell(SimServer server, Kind kind, String text) {
+  public void tell(SimServer server, Kind kind, String text) {
     judges.tell(server, kind, "", text);
   }
 

@@ -41,16 +41,16 @@ public final class SimDisks {
       .latency(latency);
   }
 
-  SimDisk log() {
+  public SimDisk log() {
     return log;
   }
 
   /** The folder of the journal, which is empty unless the cluster has journals. */
-  SimDisk journal() {
+  public SimDisk journal() {
     return journal;
   }
 
-  SimDisk snapshots() {
+  public SimDisk snapshots() {
     return snapshots;
   }
 
@@ -67,7 +67,7 @@ public final class SimDisks {
     snapshots.copy(other.snapshots);
   }
 
-  void crash() {
+  public void crash() {
     if (database.hasUnsynced()) {
       database.losePower(cluster.world().split("power of database " + server.id() + " " + server.lives()));
     }
@@ -174,7 +174,7 @@ public final class SimDisks {
   }
 
   /** Destroys an entry that the log knows to be durable, perhaps the last one. */
-  Optional<String> destroyEntry(RandomGenerator random) {
+  public Optional<String> destroyEntry(RandomGenerator random) {
     // a log with a planted bug may consider entries durable that never were
     return logDamaged("an entry less on its disk", DurableFrames.sealed(log, random)
       .filter(span -> span.offset() + span.size() <= log.durableLength(span.file()))

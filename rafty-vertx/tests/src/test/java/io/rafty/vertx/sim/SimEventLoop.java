@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * <p>The code of a task runs at one instant of simulated time. The task's own clock advances with its work, and the
  * loop then stays busy for the same amount of time. The messages of a task leave at the end of that time.
  */
-final class SimEventLoop {
+public final class SimEventLoop {
 
   private static final long MAX_TASK_PHASE_MICROS = 1_000_000;
   private static final int TASKS_PER_CLOCK_CHECK = 64;
@@ -94,7 +94,7 @@ final class SimEventLoop {
    * Returns the CPU time of the longest pass since the last call. Time during which the loop was stopped does not
    * count.
    */
-  long takeLongestPassMicros() {
+  public long takeLongestPassMicros() {
     long longest = longestPassNanos / 1000;
     longestPassNanos = 0;
     return longest;

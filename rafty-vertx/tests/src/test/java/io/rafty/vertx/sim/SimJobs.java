@@ -145,7 +145,7 @@ public final class SimJobs {
    * Lets a run begin any time after its claim. That happens if single requests are lost, while the renewals of the
    * lease get through. The period then counts from the time at which the claim with the run's token was first sent.
    */
-  void allowLateStarts(LongUnaryOperator claimSentAt) {
+  public void allowLateStarts(LongUnaryOperator claimSentAt) {
     claimedAt = run -> claimSentAt.applyAsLong(run.view.token());
   }
 

@@ -10,6 +10,7 @@ import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.kv.KvResult;
 import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.scenario.faults.ExtremeRun;
 import io.rafty.vertx.sim.fault.Fault;
 import io.rafty.vertx.sim.fault.Selection;
 import io.rafty.vertx.sim.invariant.NoAlarm;
@@ -87,7 +88,7 @@ public final class SimRun {
   }
 
   /** A shorter run with denser faults, under {@link Pressure}. */
-  static SimRun underPressure(long seed) {
+  public static SimRun underPressure(long seed) {
     return new SimRun(seed, Plant.NONE, Selection.ALL, Set.of(Dimension.PRESSURE));
   }
 
@@ -96,7 +97,7 @@ public final class SimRun {
     return new SimRun(seed, plant, Selection.ALL, Set.of(Dimension.REQUESTS));
   }
 
-  static SimRun withRequestsUnderPressure(long seed) {
+  public static SimRun withRequestsUnderPressure(long seed) {
     return new SimRun(seed, Plant.NONE, Selection.ALL, Set.of(Dimension.values()));
   }
 

@@ -81,7 +81,7 @@ public final class SimServer {
   }
 
   /** Its cluster. */
-  SimCluster cluster() {
+  public SimCluster cluster() {
     return cluster;
   }
 
@@ -149,7 +149,7 @@ public final class SimServer {
     return transport;
   }
 
-  SimEnv env() {
+  public SimEnv env() {
     return env;
   }
 

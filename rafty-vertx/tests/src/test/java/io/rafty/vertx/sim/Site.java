@@ -2,13 +2,14 @@ package io.rafty.vertx.sim;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.scenario.faults.FieldRun;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
 /** A server of a {@link FieldRun}, with the facts that the checks need: what is broken since when, and what is slow. */
-final class Site {
+public final class Site {
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -47,31 +48,31 @@ final class Site {
     }
   }
 
-  Site(SimCluster cluster, SimServer server) {
+  public Site(SimCluster cluster, SimServer server) {
     this.cluster = cluster;
     this.server = server;
   }
 
-  SimServer server() {
+  public SimServer server() {
     return server;
   }
 
-  String id() {
+  public String id() {
     return server.id();
   }
 
-  void start() {
+  public void start() {
     cluster.machines(Machine::new);
     server.start();
   }
 
-  void die() {
+  public void die() {
     server.crash();
     storesUntil = Math.min(storesUntil, cluster.world().millis());
   }
 
   /** Stalls both disks forever. */
-  void stall() {
+  public void stall() {
     server.disk().stall(true);
     server.disks().journal().stall(true);
     server.snapshotDisk().stall(true);
@@ -79,23 +80,23 @@ final class Site {
   }
 
   /** Makes the state machine hang forever in its next command. */
-  void hang() {
+  public void hang() {
     hangs = true;
   }
 
-  void applyIn(long micros) {
+  public void applyIn(long micros) {
     applyMicros = micros;
   }
 
-  void carry(double bytes) {
+  public void carry(double bytes) {
     bytesPerSecond = bytes;
   }
 
-  double bytesPerSecondTo(Site other) {
+  public double bytesPerSecondTo(Site other) {
     return Math.min(bytesPerSecond, other.bytesPerSecond);
   }
 
-  double commandsPerSecond() {
+  public double commandsPerSecond() {
     return 1e6 / applyMicros;
   }
 
@@ -112,7 +113,7 @@ final class Site {
   }
 
   /** True if the server's disks work and its state machine does not hang. A slow server still counts as healthy. */
-  boolean healthy() {
+  public boolean healthy() {
     return stores() && !hangs;
   }
 }

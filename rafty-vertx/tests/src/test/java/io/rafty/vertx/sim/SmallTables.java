@@ -24,22 +24,22 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Gives each node a small session table and a heap. It uses reflection, because the nodes may be mutated classes. */
-final class SmallTables implements ChangedEnv {
+public final class SmallTables implements ChangedEnv {
 
   /** The most sessions and keys in a table. */
-  static final int SESSIONS = 100;
+  public static final int SESSIONS = 100;
 
   private static final long NUMBERS = 1 << 20;
   private static final long ANSWER_BYTES = 300;
   private static final String TABLE = "context.machine.table";
 
   /** The servers that report their formats as f0f00534 does. */
-  final Set<String> old = new HashSet<>();
+  public final Set<String> old = new HashSet<>();
   private final Nodes nodes;
   private final Function<String, HeapUsage> heaps;
 
   /** Wraps these nodes. {@code heaps} is called with the id of each server that starts. */
-  SmallTables(Nodes nodes, Function<String, HeapUsage> heaps) {
+  public SmallTables(Nodes nodes, Function<String, HeapUsage> heaps) {
     this.nodes = nodes;
     this.heaps = heaps;
   }
@@ -81,11 +81,11 @@ final class SmallTables implements ChangedEnv {
     return Objects.requireNonNull(Internals.get(root, path));
   }
 
-  static boolean keepsDigests(SimServer server) {
+  public static boolean keepsDigests(SimServer server) {
     return Internals.isSet(server.node(), TABLE + ".keepsDigests");
   }
 
-  static boolean hasDigests(SimServer server) {
+  public static boolean hasDigests(SimServer server) {
     return Internals.isSet(server.node(), TABLE + ".digests.queues");
   }
 

@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
  * Gives an event loop only slices of the CPU, as busy neighbours or the CPU limit of a container do. The loop waits for
  * its next slice even if it has been idle.
  */
-final class Starvation {
+public final class Starvation {
 
   private static final long MIN_SLICE_MICROS = 20_000;
   private static final long MAX_SLICE_MICROS = 60_000;
@@ -34,7 +34,7 @@ final class Starvation {
   }
 
   /** Ends the starvation, so the loop has the CPU from now on. */
-  void end() {
+  public void end() {
     ended = true;
     endWait();
   }

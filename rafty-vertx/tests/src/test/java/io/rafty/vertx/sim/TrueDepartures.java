@@ -13,7 +13,7 @@ import java.util.List;
  * a server has left, its disk may be thrown away. So the committed configuration must no longer contain that server, or
  * must contain no other member with the state. Such a member would wait forever for the server that has left.
  */
-final class TrueDepartures implements Observer {
+public final class TrueDepartures implements Observer {
 
   static final String TRUE_DEPARTURES = "true departures";
 

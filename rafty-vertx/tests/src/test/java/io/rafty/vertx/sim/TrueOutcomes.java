@@ -94,7 +94,7 @@ public final class TrueOutcomes implements Observer {
   private long seen;
 
   /** Installs the cluster's state machines, so it must be called before any server starts. */
-  TrueOutcomes(SimCluster cluster) {
+  public TrueOutcomes(SimCluster cluster) {
     this.cluster = cluster;
     cluster.machines(Counter::new).watch(this);
   }
@@ -105,7 +105,7 @@ public final class TrueOutcomes implements Observer {
   }
 
   /** The same after so many further commands. */
-  void hangAfter(SimServer server, int commands, long millis) {
+  public void hangAfter(SimServer server, int commands, long millis) {
     ((Counter) server.machine()).beforeHang = commands;
     Promise<Void> resumed = Promise.promise();
     ((Counter) server.machine()).running = resumed.future();
@@ -125,7 +125,7 @@ public final class TrueOutcomes implements Observer {
   }
 
   /** Sends a command without a key to a server. It has that many bytes, unless it is urgent. */
-  Future<Buffer> command(SimServer server, int bytes, boolean urgent) {
+  public Future<Buffer> command(SimServer server, int bytes, boolean urgent) {
     return send(server, CallerOrder.callerOn(server).filter(caller -> !urgent), urgent ? URGENT_BYTES : bytes,
       server.node()::request);
   }

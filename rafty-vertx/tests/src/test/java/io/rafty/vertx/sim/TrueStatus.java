@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
  * Checks that the status never says "Works" while the cluster does not work, and never overstates how many servers can
  * be lost. An operator asks a random server twice a second. The status may lag behind by a few election timeouts.
  */
-final class TrueStatus {
+public final class TrueStatus {
 
   static final String TRUE_STATUS = "true status";
 
@@ -20,14 +20,14 @@ final class TrueStatus {
   private final Load load;
   private final RandomGenerator random;
 
-  TrueStatus(SimCluster cluster, List<Site> sites, Load load) {
+  public TrueStatus(SimCluster cluster, List<Site> sites, Load load) {
     this.cluster = cluster;
     this.sites = sites;
     this.load = load;
     this.random = cluster.world().split("status");
   }
 
-  void keepAsking() {
+  public void keepAsking() {
     long known = cluster.world().millis() - NEWS_MILLIS;
     List<Site> voters = voters();
     Faults.randomServer(cluster, random).ifPresent(asked -> ClusterStatus.of(asked.node())

@@ -60,7 +60,7 @@ public enum Workload {
   }
 
   /** The options and conditions that have held together in the runs of this JVM. */
-  StatePairs<Set<String>> pairs() {
+  public StatePairs<Set<String>> pairs() {
     return pairs;
   }
 }

@@ -1,6 +1,6 @@
 package io.rafty.vertx.http;
 
-import io.rafty.vertx.sim.mutation.MutatedSources;
+import io.rafty.vertx.mutation.MutatedSources;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.rafty.vertx.http;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.rafty.vertx.sim.mutation.MutatedSources.Edit;
+import io.rafty.vertx.mutation.MutatedSources.Edit;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;

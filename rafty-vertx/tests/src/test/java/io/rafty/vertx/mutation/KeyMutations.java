@@ -1,0 +1,80 @@
+package io.rafty.vertx.mutation;
+
+import static io.rafty.vertx.sim.KeyRetentionRun.EQUAL_TABLES;
+import static io.rafty.vertx.sim.KeyRetentionRun.ONCE;
+import static io.rafty.vertx.sim.KeyRetentionRun.RECOVERY;
+
+import io.rafty.vertx.scenario.commands.KeyRetentionTest;
+import io.rafty.vertx.sim.KeyRetentionRun;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Planted bugs that forget an idempotency key before its timeout, or let keys exhaust the heap. */
+final class KeyMutations {
+
+  private static final String SOURCE = "Guarantees";
+  private static final String QUOTA = "node/limits/KeyQuota";
+  private static final String SWITCH = "node/machine/KeyDigestSwitch";
+  private static final UnitTestTrial MODEL =
+    new UnitTestTrial("internal/session/KeyDigestsTest", "aKeyIsKnownForItsTimeoutAndLittleLonger",
+      "keys are remembered");
+  private static final UnitTestTrial REUSE = new UnitTestTrial("scenario/commands/ReusedKeyTest",
+    "ofTwoConcurrentCommandsWithTheSameKeyOneIsRejected", "a reused key is rejected");
+  private static final UnitTestTrial SCOPES =
+    new UnitTestTrial("scenario/commands/KeyScopeUpgradeTest", "noRetryIsAppliedTwice", "each user has its own keys");
+
+  private KeyMutations() {
+  }
+
+  static List<Mutation> all() {
+    return List.of(
+      underFaults("An evicted key leaves no digest", "session/SessionTable", "digests.add(session);", "", ONCE),
+      underFaults("A snapshot loses the digests", "session/TableSnapshot", "      if (withDigests) {", "if (false) {",
+        ONCE, EQUAL_TABLES),
+      underFaults("A restored table keeps no more digests", "session/TableSnapshot", "table.keepDigests();", "", ONCE,
+        EQUAL_TABLES),
+      underFaults("A full table evicts keys before digests are on", QUOTA, "requireNoEviction(table, command);", "",
+        ONCE),
+      underFaults("Entries in flight take no room in the table", QUOTA, "backlog + reserve <", "reserve <", ONCE),
+      underFaults("A new session evicts a key before digests are on", QUOTA,
+        "table.hasKeys() || !appended.isEmpty() || !hasOpenedTerm()", "false", ONCE),
+      underFaults("A silent member counts as an old one", QUOTA, "oldMembers.addAll(old);",
+        "oldMembers.addAll(silent);", ONCE),
+      underFaults("Nobody advances the time when digests are due", SWITCH,
+        "commands.perform(now, MigratedCommand.onlyTime(), (answer, failure) -> { });", "", RECOVERY),
+      inScript("Digests are turned on although a member cannot keep them", SWITCH,
+        "Response.allRead(members, KEY_DIGESTS)", "true",
+        KeyRetentionTest::keysAreEvictedAsBeforeUntilAnOldMemberIsUpgraded),
+      inScript("Only the leader asks the members for their release", SWITCH, "table.isHalfFull() && mayTakeCommands",
+        "table.isHalfFull() && survey.mayWrite()",
+        KeyRetentionTest::keysAreAcceptedWhileTheLastOldMemberRestartsAfterLeading),
+      inScript("Only the leader's heap limits the digests", QUOTA, "MemberReport::keyDigests",
+        "report -> Optional.empty()", KeyRetentionTest::theSmallestVoterLimitsNewKeysButNoRetries),
+      inScript("A full heap rejects the retry of an evicted key", QUOTA, "table.hasDigestOf(command)", "false",
+        KeyRetentionTest::theSmallestVoterLimitsNewKeysButNoRetries),
+      inScript("A full table rejects the retry of a key in flight", QUOTA, "appended.put(entry.session(), index);", "",
+        KeyRetentionTest::aKeyOnItsWayThroughTheLogCountsAsKnown),
+      inScript("Renewed digests fill the heap", QUOTA, "voters.headroom(1) > 0", "true",
+        KeyRetentionTest::retriesAloneCannotFillTheHeap),
+      inScript("A retry does not renew a digest", "session/KeyDigests",
+        "add(key, known.get().until(time + known.get().timeout));", "", KeyRetentionTest::aRetryRenewsADigest),
+      MODEL.catches("Digests expire without a trace", "session/SessionTable",
+        "Math.max(forgotten, digests.expire(time))", "Math.max(forgotten, 0 * digests.expire(time))"),
+      MODEL.catches("Digests with a long timeout hold up the others", "session/KeyDigests",
+        "Long.highestOneBit(timeout)", "0"),
+      REUSE.catches("A key with other bytes gets the result of the first command", "session/SessionMachine",
+        "reused(known.get(), index)", "before.get()"),
+      SCOPES.catches("All users share their keys", "node/commands/RequestTable", "ofKey(command.scopedKey())",
+        "ofKey(command.key())"));
+  }
+
+  private static Mutation underFaults(String name, String file, String text, String instead, String... caught) {
+    return Mutation.edit(name, SOURCE, file, text, instead, caught).by(KeyRetentionRun::run);
+  }
+
+  private static Mutation inScript(String name, String file, String text, String instead,
+                                   Consumer<KeyRetentionTest> test) {
+    return Mutation.edit(name, SOURCE, file, text, instead, KeyRetentionTest.RULES)
+      .by((seed, plant) -> KeyRetentionTest.runWith(plant, test));
+  }
+}

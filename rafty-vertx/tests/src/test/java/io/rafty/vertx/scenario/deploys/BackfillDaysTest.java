@@ -1,0 +1,24 @@
+package io.rafty.vertx.scenario.deploys;
+
+import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Plays {@link BackfillRun}: more seeds with {@code -Drafty.sim.service.seeds=1000}. */
+@Simulated
+@Tag("full")
+class BackfillDaysTest {
+
+  static IntStream seeds() {
+    return Depth.seeds(Integer.getInteger("rafty.sim.service.seeds", Depth.of(1, 6, 100)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void eachEntryThatExistsThroughoutIsVisitedOnce(int seed) {
+    BackfillRun.run(seed);
+  }
+}
