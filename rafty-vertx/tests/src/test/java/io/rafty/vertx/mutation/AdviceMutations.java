@@ -1,5 +1,7 @@
 package io.rafty.vertx.mutation;
 
+import static io.rafty.vertx.mutation.Mutation.edit;
+
 import io.rafty.vertx.mutation.MutatedSources.Edit;
 import io.rafty.vertx.sim.OperatorRun;
 import java.util.List;
@@ -31,7 +33,9 @@ final class AdviceMutations {
         // limit the bug to copies, so that it does not affect the snapshot that records a skip
         new Edit("protocol/SnapshotProtocol", "replica.membership().inState(index).clusterId()",
           "replica.applied().skipped().unnoted().isEmpty() ? replica.membership().inState(index).clusterId()"
-            + " : replica.clusterId()")));
+            + " : replica.clusterId()")),
+      edit("A node that has stopped says that it runs", "Simulator", "node/events/Announcer", "if (over) {",
+        "if (over && !state.running()) {", "true events"));
   }
 
   private static Mutation bug(String name, String invariant, Edit... edits) {

@@ -19,13 +19,12 @@ class MutationTest {
   static final Hunt HUNT = new Hunt("node.md", Integer.getInteger("rafty.sim.mutation.seeds", 300),
     Stream.of(VotingMutations.all(), ReplicationMutations.all(), MembershipMutations.all(),
       MembershipMutations.visitors(), StorageMutations.all(), SnapshotMutations.all(), ClientMutations.all(),
-      ReadMutations.all(), FoundMutations.all(), ReviewMutations.all(), SessionMutations.all(),
-      OrderMutations.all(), TurnoverMutations.all(), FieldMutations.all(), SlowLinkMutations.all(), GroupMutations.all(),
-      PlacementMutations.all(), ServiceMutations.all(),
-      FieldRunMutations.all(), TransportMutations.all(), AdviceMutations.all(), LoadMutations.all(),
-      FloodMutations.all(), IndexMutations.all(), DivergenceMutations.all(), KeyMutations.all(),
-      HiddenWriteMutations.all(), RestoreMutations.all(), RequestMutations.all(), BatchMutations.all(),
-      RepairMutations.all(), AllowanceMutations.all())
+      ReadMutations.all(), IdentityMutations.all(), SnapshotRaceMutations.all(), SessionMutations.all(),
+      OrderMutations.all(), TurnoverMutations.all(), FieldMutations.all(), SlowLinkMutations.all(),
+      GroupMutations.all(), PlacementMutations.all(), ServiceMutations.all(), FieldRunMutations.all(),
+      TransportMutations.all(), AdviceMutations.all(), LoadMutations.all(), FloodMutations.all(), IndexMutations.all(),
+      DivergenceMutations.all(), KeyMutations.all(), HiddenWriteMutations.all(), RestoreMutations.all(),
+      RequestMutations.all(), BatchMutations.all(), RepairMutations.all(), AllowanceMutations.all())
       .flatMap(List::stream).toList());
 
   @Test

@@ -62,6 +62,9 @@ final class ReplicationMutations {
       edit("A new leader does not apply what it inherits", "Rafty 13", "node/machine/Applier",
         "if (run.type() == EntryType.COMMAND) {",
         "if (run.type() == EntryType.COMMAND && (!core.isLeader() || run.term() == core.term())) {",
-        "state machine safety", "exactly once", "equal replicas"));
+        "state machine safety", "exactly once", "equal replicas"),
+      edit("A leader that is always busy looks after nothing", "Simulator",
+        "protocol/raft/Leadership", "nextAfter(lastTick)",
+        "nextAfter(replica.now())", "liveness").by(Troubles::crowds));
   }
 }

@@ -2,6 +2,7 @@ package io.rafty.vertx.mutation;
 
 import static io.rafty.vertx.mutation.Mutation.edit;
 
+import io.rafty.vertx.sim.Focus;
 import io.rafty.vertx.sim.SimRun;
 import java.util.List;
 
@@ -43,7 +44,9 @@ final class RequestMutations {
         "if (memberId.equals(options.getNodeId())) {", "if (memberId.equals(options.getNodeId())"
           + " || announcer.latest().configuration().member(memberId).isEmpty()) {", "true status"),
       ADDRESSES.catches("The report of any server passes for that of the member", "node/events/Inspection",
-        "return response.id().isEmpty() ||", "return true ||"));
+        "return response.id().isEmpty() ||", "return true ||"),
+      edit("A change of members that has begun is reported as rejected", "Review", "protocol/members/Reconfiguration",
+        "pending.entry == 0 && !leads", "!leads", "rejected changes").by(Focus.CHANGES_OF_MEMBERS::run));
   }
 
   private static Mutation bug(String name, String file, String text, String instead, String caughtBy) {

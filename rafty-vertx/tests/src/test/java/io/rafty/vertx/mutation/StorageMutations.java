@@ -37,6 +37,10 @@ final class StorageMutations {
       ERASURE.catches("An erasure keeps old files of the log for reuse", "storage/segments/Storage",
         "reusesFiles = false;", "if (reusesFiles) { return List.of(); }"),
       RELEASE.catches("The file of the hard state gets another layout", "storage/segments/HardStateFile",
-        "SIZE = SLOT + StateRecord.SIZE;", "SIZE = SLOT + 2 * StateRecord.SIZE;"));
+        "SIZE = SLOT + StateRecord.SIZE;", "SIZE = SLOT + 2 * StateRecord.SIZE;"),
+      edit("A flipped bit in the last write is taken for a torn write", "Review", "storage/segments/Recovery",
+        "&& scan.follows(frame)) {\n        throw", "&& end < 0) {\n        throw", "durability"),
+      edit("Only one file has the hard state", "Review", "storage/segments/HardStateFile",
+        "    copy.write(record.number() % 2 * SLOT, ByteBuffer.wrap(bytes));\n", "", "durability"));
   }
 }
