@@ -64,7 +64,7 @@ jobs:
           # Rare races of the cluster manager need more seeds than fit into the long search.
           - name: Cluster manager search
             reports: reports-cluster-manager-search
-            arguments: -Dtest=FleetTrial -Drafty.fleet.seeds=200
+            arguments: -Dtest=FleetTrial -Drafty.seeds=200
     steps:
       - uses: actions/checkout@v5
         with:

@@ -350,7 +350,7 @@
                 <jvmArg>-Xmx1g</jvmArg>
                 <jvmArg>-XX:+UseSerialGC</jvmArg>
                 <jvmArg>-XX:TieredStopAtLevel=1</jvmArg>
-                <jvmArg>-Drafty.explore.runs=100</jvmArg>
+                <jvmArg>-Drafty.seeds=100</jvmArg>
                 <jvmArg>-Drafty.explore.states=100</jvmArg>
               </jvmArgs>
             </configuration>

@@ -7,7 +7,8 @@ import java.util.stream.IntStream;
  * Tells each random search where to begin, and how far to go. The system property {@code rafty.search} chooses the
  * level: {@code quick} in a plain {@code verify}, {@code full} in CI, and {@code long} in the profiles {@code search}
  * and {@code trials}. The property {@code rafty.search.from} is the first seed, by default 0. The profile
- * {@code search} sets it to {@code random}, which draws a new first seed in each JVM.
+ * {@code search} sets it to {@code random}, which draws a new first seed in each JVM. The property {@code rafty.seeds}
+ * sets the number of seeds of every search that runs.
  */
 public final class Depth {
 
@@ -70,8 +71,18 @@ public final class Depth {
     };
   }
 
-  /** Returns the value of the system property, or the result of {@link #of(int, int)} if the property is not set. */
-  public static int of(String property, int full, int inLongSearch) {
-    return Integer.getInteger(property, of(full, inLongSearch));
+  /** Returns the property {@code rafty.seeds}, or else the usual number of seeds. */
+  public static int seedCount(int usual) {
+    return Integer.getInteger("rafty.seeds", usual);
+  }
+
+  /** Returns the property {@code rafty.seeds}, or else {@link #of(int, int)}. */
+  public static int seedCount(int full, int inLongSearch) {
+    return seedCount(of(full, inLongSearch));
+  }
+
+  /** Returns the property {@code rafty.seeds}, or else {@link #of(int, int, int)}. */
+  public static int seedCount(int quick, int full, int inLongSearch) {
+    return seedCount(of(quick, full, inLongSearch));
   }
 }

@@ -43,7 +43,7 @@ class BulkChangesTest {
   private final ScriptedService<State, Void> service = ScriptedService.of(State.class);
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of(3, 10, 200));
+    return Depth.seeds(Depth.seedCount(3, 10, 200));
   }
 
   private static void change(List<Integer> list, long seed) {

@@ -326,7 +326,7 @@ class ChangedCopiesTest {
   void aRandomHandlerStoresWhatOrdinaryCollectionsWouldOrFails() {
     site.run(state -> state.json.clear());
     Map<String, JsonObject> model = new HashMap<>();
-    for (int seed : Depth.seeds(Depth.of(500, 5_000, 100_000)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(500, 5_000, 100_000)).toArray()) {
       Map<String, JsonObject> next = new TreeMap<>();
       model.forEach((key, value) -> next.put(key, value.copy()));
       boolean forgets = changeAtRandom(next, seed);

@@ -30,7 +30,7 @@ class EstimateDriftTest {
 
   @Test
   void randomWritesLeaveNoDrift() {
-    for (int seed : Depth.seeds(Depth.of(1, 20, 50)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(1, 20, 50)).toArray()) {
       RandomGenerator random = new SplittableRandom(seed);
       ScriptedService<State, Void> service = ScriptedService.of(State.class);
       for (int round = 0; round < 150; round++) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Uses all features of a service at the same time, so that each pair of {@link ServiceStates} occurs. Every result,
- * rejection, event and snapshot must agree with {@link DepotModel}. Run more seeds with {@code -Drafty.sim.seeds=1000}.
+ * rejection, event and snapshot must agree with {@link DepotModel}. Run more seeds with {@code -Drafty.seeds=1000}.
  */
 @Tag("full")
 class RandomFeatureMixTest {
@@ -19,7 +19,7 @@ class RandomFeatureMixTest {
   private static final StatePairs<ServiceStates.Observation> PAIRS = ServiceStates.newPairs();
 
   static IntStream seeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(1, 12, 150)));
+    return Depth.seeds(Depth.seedCount(1, 12, 150));
   }
 
   @ParameterizedTest

@@ -84,15 +84,15 @@ class RandomIndexesTest {
   private boolean hasDuplicate;
 
   static IntStream seeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(2, 12, 120)));
+    return Depth.seeds(Depth.seedCount(2, 12, 120));
   }
 
   static IntStream seedsOfBuilds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(1, 12, 120)));
+    return Depth.seeds(Depth.seedCount(1, 12, 120));
   }
 
   static IntStream seedsOfLargeMaps() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(1, 1, 10)));
+    return Depth.seeds(Depth.seedCount(1, 1, 10));
   }
 
   @ParameterizedTest

@@ -230,7 +230,7 @@ class RandomKeysTest {
   private RandomGenerator random;
 
   static IntStream seeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(3, 10, 500)));
+    return Depth.seeds(Depth.seedCount(3, 10, 500));
   }
 
   @AfterEach

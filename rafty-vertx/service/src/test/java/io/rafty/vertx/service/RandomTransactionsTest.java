@@ -71,7 +71,7 @@ class RandomTransactionsTest {
   }
 
   static IntStream seeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(2, 40, 1000)));
+    return Depth.seeds(Depth.seedCount(2, 40, 1000));
   }
 
   @ParameterizedTest

@@ -43,7 +43,7 @@ class RandomWritesTest {
   private static final int FILLED_SIZE = 6;
 
   static IntStream seeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(1, 4, 200)));
+    return Depth.seeds(Depth.seedCount(1, 4, 200));
   }
 
   @ParameterizedTest

@@ -137,7 +137,7 @@ class SharedCollectionsTest {
   @Test
   void aRandomHandlerFailsExactlyIfOrdinaryCollectionsWouldBeShared() {
     int shared = 0;
-    for (int seed : Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(3, 20, 500))).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(3, 20, 500)).toArray()) {
       RandomGenerator random = new SplittableRandom(seed);
       ScriptedService<Tree, Void> service = ScriptedService.of(Tree.class);
       Tree model = RandomHandler.emptyModel();

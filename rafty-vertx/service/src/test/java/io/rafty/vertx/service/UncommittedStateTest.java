@@ -105,7 +105,7 @@ class UncommittedStateTest {
   }
 
   static IntStream seeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(2, 12, 120)));
+    return Depth.seeds(Depth.seedCount(2, 12, 120));
   }
 
   @ParameterizedTest

@@ -104,7 +104,7 @@ class ValueTypesTest {
   }
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of(2, 10, 200));
+    return Depth.seeds(Depth.seedCount(2, 10, 200));
   }
 
   @ParameterizedTest

@@ -35,7 +35,7 @@ class RandomBurstsTest {
 
   @Test
   void successfulWritesTakeEffectInTheOrderOfTheirCalls() {
-    for (int seed : Depth.seeds(Depth.of(200, 5_000)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(200, 5_000)).toArray()) {
       try {
         new Run(seed).play();
       } catch (AssertionError | RuntimeException e) {

@@ -39,7 +39,7 @@ class RandomCallsTest {
   @Test
   void locksAndWatchesKeepTheirGuarantees() {
     Set<String> events = new TreeSet<>();
-    for (int seed : Depth.seeds(Depth.of(30, 100, 2_000)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(30, 100, 2_000)).toArray()) {
       try {
         new Run(seed, events).play();
       } catch (AssertionError | RuntimeException e) {

@@ -25,7 +25,7 @@ class RandomLimitsTest {
 
   @Test
   void aWriteIsRefusedExactlyIfItGrowsTheStateBeyondALimit() {
-    for (int seed : Depth.seeds(Depth.of(2, 10, 200)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(2, 10, 200)).toArray()) {
       Run run = new Run(seed);
       for (int i = 0; i < WRITES; i++) {
         run.writeAtRandom();

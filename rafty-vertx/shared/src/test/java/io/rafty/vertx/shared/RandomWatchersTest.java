@@ -39,7 +39,7 @@ class RandomWatchersTest {
 
   @Test
   void aWatcherNeverMissesAChangeUnnoticed() {
-    for (int seed : Depth.seeds(Depth.of(1, 4, 40)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(1, 4, 40)).toArray()) {
       play(seed, seed % 2 == 0 ? 2_000 : 20);
     }
   }
@@ -72,7 +72,7 @@ class RandomWatchersTest {
 
   @Test
   void aWatchThatHasMissedChangesEndsWithTheLatestState() {
-    for (int seed : Depth.seeds(Depth.of(1, 4, 40)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(1, 4, 40)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       Solo solo = new Solo();
       RaftSharedData data = solo.sharedData();

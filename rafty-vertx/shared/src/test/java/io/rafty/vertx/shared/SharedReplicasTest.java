@@ -64,7 +64,7 @@ class SharedReplicasTest {
 
   @Test
   void aReplayAndARestoredSnapshotLeadToTheSameBytes() {
-    for (int seed : Depth.seeds(Depth.of(20, 60)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(20, 60)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Timed> log = log(random, 600);
       int cut = random.nextInt(log.size());
@@ -92,7 +92,7 @@ class SharedReplicasTest {
   /** The node reads the chunks of a snapshot while it applies further commands. */
   @Test
   void aSnapshotShowsTheStateAtItsBeginningHoweverLateItIsRead() {
-    for (int seed : Depth.seeds(Depth.of(20, 60)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(20, 60)).toArray()) {
       Shared shared = new Shared();
       Map<ChunkSource, Buffer> unread = new LinkedHashMap<>();
       List<Timed> log = log(new SplittableRandom(seed), 300);
@@ -110,7 +110,7 @@ class SharedReplicasTest {
   /** The maps grow and shrink, so the cache of their entries is resized, and many keys compete for its slots. */
   @Test
   void eachKeyHasItsLatestValueWhetherOrNotASnapshotSharesItsEntry() {
-    for (int seed : Depth.seeds(Depth.of(2, 20)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(2, 20)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       Shared shared = new Shared();
       Map<List<String>, Buffer> model = new HashMap<>();
@@ -144,7 +144,7 @@ class SharedReplicasTest {
 
   @Test
   void tokensKeepGrowingAfterSnapshots() {
-    for (int seed : Depth.seeds(Depth.of(20, 60)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(20, 60)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       Shared shared = new Shared();
       long token = 0;

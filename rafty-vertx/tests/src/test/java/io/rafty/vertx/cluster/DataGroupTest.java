@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 @Simulated
 class DataGroupTest {
 
-  private static final int SEEDS = Depth.of("rafty.data.seeds", 1, 3);
+  private static final int SEEDS = Depth.seedCount(1, 3);
 
   private Fleet fleet;
 

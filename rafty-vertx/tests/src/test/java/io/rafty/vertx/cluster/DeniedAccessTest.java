@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -111,7 +112,7 @@ class DeniedAccessTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("rafty.fleet.seeds", 12));
+    return LongStream.range(0, Depth.seedCount(12));
   }
 
   /**

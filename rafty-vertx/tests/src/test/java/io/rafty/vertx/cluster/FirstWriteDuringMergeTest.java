@@ -32,7 +32,7 @@ class FirstWriteDuringMergeTest {
   @Test
   void anAcknowledgedWriteIsKeptHoweverLongItIsOnItsWay() {
     int acknowledged = 0;
-    for (int seed : Depth.seeds(Depth.of("rafty.merge.seeds", 24, 500)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(24, 500)).toArray()) {
       acknowledged += new Merge(seed).writeAtTheLastMoment() ? 1 : 0;
     }
     assertTrue(acknowledged > 0, "no write was acknowledged");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class FleetJobsTest {
 
-  private static final long SEEDS = Depth.of("rafty.jobs.seeds", 4, 40);
+  private static final long SEEDS = Depth.seedCount(4, 40);
   private static final long FROM = Depth.firstSeed("rafty.sim.from");
   private static final int EVENTS = 8;
   /**

@@ -56,7 +56,7 @@ public final class FleetSeeds {
     }
     String text = ordeal + " " + fleet.world.seed() + ": " + failure.getMessage() + "\n  replay: ./mvnw -B -f"
       + " rafty-vertx test -Dtest=FleetTrial -Drafty.fleet.ordeals=" + ordeal + " -Drafty.fleet.from="
-      + fleet.world.seed() + " -Drafty.fleet.seeds=1";
+      + fleet.world.seed() + " -Drafty.seeds=1";
     System.out.println(text);
     return text;
   }

@@ -286,7 +286,7 @@ class MergeTest {
   @Test
   @Tag("full")
   void oneSideKeepsItsDataIfANodeJoinsDuringTheMerger() {
-    for (int seed : Depth.seeds(Depth.of(10, 30)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(10, 30)).toArray()) {
       fleet = new Fleet(seed);
       SimNode older = clusterOf(1 + seed % 2, 1).get(0);
       clusterOf(2, 1);
@@ -342,7 +342,7 @@ class MergeTest {
   @Test
   @Tag("full")
   void theDataOfTheLargerClusterStaysIfTheyMeetWhenAnOutageEnds() {
-    for (int seed : Depth.seeds(Depth.of(8, 25)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(8, 25)).toArray()) {
       fleet = new Fleet(seed);
       clusterOf(1, 2);
       List<SimNode> five = clusterOf(5, 7);
@@ -491,7 +491,7 @@ class MergeTest {
   @Test
   @Tag("full")
   void dataThatIsBroughtAlongSurvivesAnOutageDuringTheMerger() {
-    for (int seed : Depth.seeds(Depth.of(10, 30)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(10, 30)).toArray()) {
       fleet = new Fleet(seed);
       SimNode larger = clusterOf(4, 0).get(0);
       clusterOf(3, 5);

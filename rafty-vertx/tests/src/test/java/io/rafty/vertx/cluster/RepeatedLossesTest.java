@@ -28,7 +28,7 @@ class RepeatedLossesTest {
 
   @Test
   void locksKeepTheirGuaranteesThroughAnySequenceOfLosses() {
-    for (int seed : Depth.seeds(Depth.of("rafty.losses.seeds", 6, 200)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(6, 200)).toArray()) {
       try {
         new Run(seed).play();
       } catch (Violation | RuntimeException e) {

@@ -255,7 +255,7 @@ class WrongClockTest {
   @Test
   @Tag("full")
   void tokensIncreaseUnderRandomFaultsWithOneWrongClock() {
-    for (long seed : Depth.seeds(Integer.getInteger("rafty.clock.seeds", 4)).toArray()) {
+    for (long seed : Depth.seeds(Depth.seedCount(4)).toArray()) {
       fleet = newFleet(seed);
       lastToken = 0;
       try {

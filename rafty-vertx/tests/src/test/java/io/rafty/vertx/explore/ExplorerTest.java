@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class ExplorerTest {
 
-  private static final int STATES = Depth.of("rafty.explore.states", 30_000, 100_000);
+  private static final int STATES = Integer.getInteger("rafty.explore.states", Depth.of(30_000, 100_000));
 
   @Test
   void noPathBreaksARule() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Executes random actions on small clusters: {@code -Drafty.explore.runs=N} times, with the seeds from {@code
+ * Executes random actions on small clusters: {@code -Drafty.seeds=N} times, with the seeds from {@code
  * -Drafty.explore.from=S} on.
  */
 @Simulated
@@ -25,7 +25,7 @@ class FuzzerTest {
   static final Set<Judge> JUDGES = EnumSet.allOf(Judge.class);
 
   private static final long FROM = Depth.firstSeed("rafty.explore.from");
-  private static final long RUNS = Depth.of("rafty.explore.runs", 1_500, 5_000);
+  private static final long RUNS = Depth.seedCount(1_500, 5_000);
   private static final int FORGETFUL_RUNS = 2_000;
 
   @Test
@@ -52,7 +52,7 @@ class FuzzerTest {
         Verdict verdict = failure.get().verdict();
         Trace trace = failure.get().trace().shortened(verdict.judge());
         fail(trace.explained(verdict) + "\nrepeat it with: ./mvnw -B -f rafty-vertx " + command
-          + " -Drafty.explore.runs=1 -Drafty.explore.from=" + seed);
+          + " -Drafty.seeds=1 -Drafty.explore.from=" + seed);
       }
     }
   }

@@ -24,7 +24,7 @@ class RandomRoutesTest {
   @Test
   @Tag("full")
   void eachStatusTellsWhetherTheCommandWasApplied() {
-    Depth.seeds(Depth.of("rafty.routes.seeds", 3, 20)).forEach(this::play);
+    Depth.seeds(Depth.seedCount(3, 20)).forEach(this::play);
     pairs.check(MAX_ADDITIONAL_SEEDS, this::play);
 
     System.out.println("Statuses: " + statuses);

@@ -18,13 +18,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Random histories with crashes. {@code -Drafty.log.seeds=20000} runs more of them, {@code
+ * Random histories with crashes. {@code -Drafty.seeds=20000} runs more of them, {@code
  * -Drafty.log.seed=17} replays one.
  */
 @Simulated
 class FileLogCrashTest {
 
-  private static final int SEEDS = Depth.of("rafty.log.seeds", 1000, 3000);
+  private static final int SEEDS = Depth.seedCount(1000, 3000);
   private static final Optional<Long> ONE_SEED = Optional.ofNullable(Long.getLong("rafty.log.seed"));
   private static final int STEPS = 30;
 
@@ -43,12 +43,12 @@ class FileLogCrashTest {
     }
   }
 
-  /** Replay one seed with {@code -Drafty.search.from=SEED -Drafty.log.varied=1}. */
+  /** Replay one seed with {@code -Drafty.search.from=SEED -Drafty.seeds=1}. */
   @Test
   @Tag("full")
   void theLogKeepsItsPromisesInEachPairOfStates() {
     StatePairs<Set<LogStates.State>> pairs = LogStates.create();
-    Depth.seeds(Depth.of("rafty.log.varied", 300, 5_000)).forEach(seed -> VariedLogHistory.run(seed, pairs));
+    Depth.seeds(Depth.seedCount(300, 5_000)).forEach(seed -> VariedLogHistory.run(seed, pairs));
     pairs.check(20_000, seed -> VariedLogHistory.run(seed, pairs));
   }
 

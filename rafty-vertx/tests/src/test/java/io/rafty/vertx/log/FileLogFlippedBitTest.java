@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class FileLogFlippedBitTest {
 
-  private static final int SEEDS = Depth.of("rafty.log.flips", 1300, 4000);
+  private static final int SEEDS = Depth.seedCount(1300, 4000);
   private static final int SEGMENT_BYTES = 1024;
 
   private final Map<String, Integer> outcomes = new TreeMap<>();

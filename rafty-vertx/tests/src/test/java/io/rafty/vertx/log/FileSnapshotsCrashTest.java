@@ -28,13 +28,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Many random histories with crashes, and flipped bits. {@code -Drafty.snapshots.seeds=20000} runs more of them, {@code
+ * Many random histories with crashes, and flipped bits. {@code -Drafty.seeds=20000} runs more of them, {@code
  * -Drafty.snapshots.seed=17} replays one.
  */
 @Simulated
 class FileSnapshotsCrashTest {
 
-  private static final int SEEDS = Depth.of("rafty.snapshots.seeds", 330, 1000);
+  private static final int SEEDS = Depth.seedCount(330, 1000);
   private static final Optional<Long> ONE_SEED = Optional.ofNullable(Long.getLong("rafty.snapshots.seed"));
   private static final int STEPS = 20;
 

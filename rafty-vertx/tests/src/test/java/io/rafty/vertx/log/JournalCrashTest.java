@@ -10,14 +10,14 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random histories of groups that share a journal. {@code -Drafty.journal.seeds=20000} runs more of them. */
+/** Random histories of groups that share a journal. {@code -Drafty.seeds=20000} runs more of them. */
 @Simulated
 class JournalCrashTest {
 
   @Test
   void afterEveryCrashAndFailureEachLogHasWhatItPromised() {
     Set<String> events = new TreeSet<>();
-    for (long seed : Depth.seeds(Depth.of("rafty.journal.seeds", 70, 200)).toArray()) {
+    for (long seed : Depth.seeds(Depth.seedCount(70, 200)).toArray()) {
       JournalHistory history = new JournalHistory(seed);
       history.run();
       events.addAll(history.events);
@@ -26,12 +26,12 @@ class JournalCrashTest {
       "the journal was full", "a segment was ended early"), events);
   }
 
-  /** Replay one seed with {@code -Drafty.search.from=SEED -Drafty.journal.varied=1}. */
+  /** Replay one seed with {@code -Drafty.search.from=SEED -Drafty.seeds=1}. */
   @Test
   @Tag("full")
   void eachLogKeepsItsPromisesInEachPairOfStates() {
     StatePairs<JournalStates.Moment> pairs = JournalStates.create();
-    Depth.seeds(Depth.of("rafty.journal.varied", 150, 2_000)).forEach(seed -> VariedJournalHistory.run(seed, pairs));
+    Depth.seeds(Depth.seedCount(150, 2_000)).forEach(seed -> VariedJournalHistory.run(seed, pairs));
     pairs.check(20_000, seed -> VariedJournalHistory.run(seed, pairs));
   }
 
@@ -52,7 +52,7 @@ class JournalCrashTest {
   @Test
   @Tag("full")
   void thePowerMayFailAtEveryStepAfterTheDiskOfAGroupHasFailed() {
-    for (int seed : Depth.seeds(Depth.of(150, 1_500)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(150, 1_500)).toArray()) {
       new JournalHistory(seed).cutPowerAfterAFailure(seed % 30);
     }
   }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.mutation;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.scenario.faults.ExtremeRun;
 import io.rafty.vertx.sim.FloodRun;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Simulated
 class MutationTest {
 
-  static final Hunt HUNT = new Hunt("node.md", Integer.getInteger("rafty.sim.mutation.seeds", 300),
+  static final Hunt HUNT = new Hunt("node.md", Depth.seedCount(300),
     Stream.of(VotingMutations.all(), ReplicationMutations.all(), MembershipMutations.all(),
       MembershipMutations.visitors(), StorageMutations.all(), SnapshotMutations.all(), ClientMutations.all(),
       ReadMutations.all(), IdentityMutations.all(), SnapshotRaceMutations.all(), SessionMutations.all(),

@@ -18,11 +18,11 @@ class ScriptsTest {
 
   /** Returns a few seeds, including the seeds with which the scripts have caught their planted bugs. */
   static IntStream fewSeeds() {
-    return Depth.seeds(Depth.of(4, 4, 9));
+    return Depth.seeds(Depth.seedCount(4, 4, 9));
   }
 
   static IntStream manySeeds() {
-    return Depth.seeds(Depth.of(8, 8, 30));
+    return Depth.seeds(Depth.seedCount(8, 8, 30));
   }
 
   @ParameterizedTest

@@ -159,7 +159,7 @@ class RestoreCrashTest {
     Path file = folder.resolve("monday.backup");
     SnapshotMeta backup = takeBackup(file);
     Set<Outcome> outcomes = EnumSet.noneOf(Outcome.class);
-    for (int seed : Depth.seeds(Depth.of(60, 150, 2_000)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(60, 150, 2_000)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       RestoredServer server = new RestoredServer(seed);
       boolean isConfirmed = restore(file, backup, server, random);

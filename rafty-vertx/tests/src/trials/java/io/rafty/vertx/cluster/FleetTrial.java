@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs {@code -Drafty.fleet.seeds=N} seeds, from {@code -Drafty.fleet.from=S} on, of each {@link Ordeal} or of {@code
+ * Runs {@code -Drafty.seeds=N} seeds, from {@code -Drafty.fleet.from=S} on, of each {@link Ordeal} or of {@code
  * -Drafty.fleet.ordeals=CROWD,STORM}.
  */
 class FleetTrial {
@@ -15,6 +15,6 @@ class FleetTrial {
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void noSeedBreaksAGuarantee() {
     System.out.println(FleetSeeds.run(System.getProperty("rafty.fleet.ordeals", "all"),
-      Depth.firstSeed("rafty.fleet.from"), Long.getLong("rafty.fleet.seeds", 1000)));
+      Depth.firstSeed("rafty.fleet.from"), Depth.seedCount(1000)));
   }
 }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.explore;
 
+import io.rafty.vertx.Depth;
 import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 
@@ -7,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class FuzzerTrial {
 
   private static final long FROM = Long.getLong("rafty.explore.from", 1_000_000);
-  private static final long RUNS = Long.getLong("rafty.explore.runs", 200_000);
+  private static final long RUNS = Depth.seedCount(200_000);
 
   @Test
   void noRunBreaksAnything() {

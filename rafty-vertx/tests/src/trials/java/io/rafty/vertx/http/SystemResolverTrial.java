@@ -50,7 +50,7 @@ class SystemResolverTrial {
     command.addAll(List.of("sh", "-c", SET_UP, folder.toString(), ProcessHandle.current().info().command()
         .orElseThrow(), "-XX:TieredStopAtLevel=1", "-Djdk.net.hosts.file=/dev/null", "-cp",
       System.getProperty("java.class.path"), getClass().getName(), folder.toString(),
-      System.getProperty("rafty.names.seeds", "300")));
+      System.getProperty("rafty.seeds", "300")));
     Process inside = new ProcessBuilder(command).redirectErrorStream(true).start();
     String said = new String(inside.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, inside.waitFor(), said);

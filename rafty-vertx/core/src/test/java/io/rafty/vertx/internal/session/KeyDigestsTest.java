@@ -72,7 +72,7 @@ class KeyDigestsTest {
   private int applied;
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of(4, 100));
+    return Depth.seeds(Depth.seedCount(4, 100));
   }
 
   private SessionMachine newMachine() {

@@ -96,17 +96,17 @@ class SessionReplicasTest {
     }
   }
 
-  /** Replay one seed with {@code -Drafty.search.from=SEED -Drafty.session.seeds=1}. */
+  /** Replay one seed with {@code -Drafty.search.from=SEED -Drafty.seeds=1}. */
   @Test
   void everyAnswerAndStateMatchesTheModel() {
     StatePairs<SessionStates.Step> pairs = SessionStates.create();
-    Depth.seeds(Depth.of("rafty.session.seeds", 200, 3_000)).forEach(seed -> SessionReplica.runCluster(seed, pairs));
+    Depth.seeds(Depth.seedCount(200, 3_000)).forEach(seed -> SessionReplica.runCluster(seed, pairs));
     pairs.check(10_000, seed -> SessionReplica.runCluster(seed, pairs));
   }
 
   @Test
   void snapshotsAndRestartsDoNotChangeWhichCommandsAreApplied() {
-    for (int seed : Depth.seeds(Depth.of(5, 20)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(5, 20)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Buffer> log = log(random, 1_500);
       int cut = random.nextInt(log.size());

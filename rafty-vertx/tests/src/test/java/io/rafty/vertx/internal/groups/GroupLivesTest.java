@@ -136,7 +136,7 @@ class GroupLivesTest {
 
   @Test
   void twoClustersOfOneGroupNeverArise() {
-    long byMajority = Depth.seeds(Depth.of("rafty.sim.lives.seeds", 12, 200)).asLongStream()
+    long byMajority = Depth.seeds(Depth.seedCount(12, 200)).asLongStream()
       .map(seed -> new GroupLives(seed, seed % 3 == 0 ? 5 : 3).storm()).sum();
 
     assertTrue(byMajority > 5, () -> "only " + byMajority + " groups were founded by a majority");

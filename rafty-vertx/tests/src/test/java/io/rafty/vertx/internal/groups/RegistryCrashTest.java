@@ -23,7 +23,8 @@ class RegistryCrashTest {
 
   @Test
   void aDurableEntrySurvivesAllCrashesAndLeftovers() {
-    assertTrue(Depth.seeds(Depth.of(100, 2_000)).map(RegistryCrashTest::play).sum() > 0, "no leftover was replaced");
+    assertTrue(Depth.seeds(Depth.seedCount(100, 2_000)).map(RegistryCrashTest::play).sum() > 0,
+      "no leftover was replaced");
   }
 
   /** Returns how many leftovers a start has replaced. */

@@ -46,7 +46,7 @@ class CustomPartsTest {
   private SimCluster cluster;
 
   static LongStream seeds() {
-    int count = Integer.getInteger("rafty.sim.seeds", Depth.of(1, 5, 100));
+    int count = Depth.seedCount(1, 5, 100);
     return Depth.seeds(count).mapToLong(number -> number % 5 == 4 ? SimRun.withJournal(number) : number);
   }
 

@@ -114,7 +114,7 @@ public class KeyRetentionTest {
   }
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of("rafty.keyRetention.seeds", 6, 200));
+    return Depth.seeds(Depth.seedCount(6, 200));
   }
 
   @ParameterizedTest

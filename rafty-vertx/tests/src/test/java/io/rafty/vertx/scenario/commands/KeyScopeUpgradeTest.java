@@ -43,7 +43,7 @@ class KeyScopeUpgradeTest {
   private Random random;
 
   static LongStream seeds() {
-    return Depth.seeds(Depth.of("rafty.keyScopes.seeds", 8, 300)).asLongStream();
+    return Depth.seeds(Depth.seedCount(8, 300)).asLongStream();
   }
 
   private void start(long seed, long sessionTimeout, List<String> ids) {

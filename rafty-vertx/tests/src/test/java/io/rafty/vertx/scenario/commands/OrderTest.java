@@ -11,11 +11,11 @@ import io.rafty.vertx.sim.Seeds;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Seeded runs of {@link OrderRun}: {@code -Drafty.sim.order.seeds=N}. */
+/** Seeded runs of {@link OrderRun}: {@code -Drafty.seeds=N}. */
 @Simulated
 class OrderTest {
 
-  private static final long SEEDS = Integer.getInteger("rafty.sim.order.seeds", Depth.of(2, 20, 300));
+  private static final long SEEDS = Depth.seedCount(2, 20, 300);
 
   @Test
   void allCommandsSucceedInOrderWhileTheLeadershipMoves() {

@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Plays {@link BackfillRun}: more seeds with {@code -Drafty.sim.service.seeds=1000}. */
+/** Plays {@link BackfillRun}: more seeds with {@code -Drafty.seeds=1000}. */
 @Simulated
 @Tag("full")
 class BackfillDaysTest {
 
   static IntStream seeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.service.seeds", Depth.of(1, 6, 100)));
+    return Depth.seeds(Depth.seedCount(1, 6, 100));
   }
 
   @ParameterizedTest

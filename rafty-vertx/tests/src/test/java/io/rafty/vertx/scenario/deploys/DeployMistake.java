@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 record DeployMistake(String name, Consumer<DeployRun> script, Set<DeployMessage> messages) {
 
-  private static final int SEEDS = Depth.of("rafty.sim.deploy.seeds", 1, 5);
+  private static final int SEEDS = Depth.seedCount(1, 5);
   /** Below this number, more seeds are played while a message has not been followed. */
   private static final int MAX_SEEDS = 30;
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Any number of servers restart and build their indexes, with random priorities and zones, beside one server that runs
  * other code. The cluster must get a leader, the leadership must not move in circles, and a building server must not
- * lead for long if a fit voter could lead instead. Run more seeds with {@code -Drafty.sim.builds.seeds=500}.
+ * lead for long if a fit voter could lead instead. Run more seeds with {@code -Drafty.seeds=500}.
  */
 @Simulated
 @Tag("full")
@@ -63,7 +63,7 @@ public class RandomIndexBuildsTest {
   private SimCluster sim;
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of("rafty.sim.builds.seeds", 6, 120));
+    return Depth.seeds(Depth.seedCount(6, 120));
   }
 
   @ParameterizedTest

@@ -41,7 +41,7 @@ class RandomMigrationDeploysTest {
   private final List<Conversion> inCode = new ArrayList<>();
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of("rafty.sim.migration.seeds", 4, 100));
+    return Depth.seeds(Depth.seedCount(4, 100));
   }
 
   @ParameterizedTest

@@ -32,8 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Servers restart with one of two releases at random, among crashes and partitions. Afterwards, a full deployment or a
  * rollback must give a working cluster that has every acknowledged command. Run more seeds with
- * {@code -Drafty.sim.schema.seeds=500}. Each {@link DeployMistake} in types, indexes, timers and events must also have
- * a way out ({@code -Drafty.sim.deploy.seeds=N}).
+ * {@code -Drafty.seeds=500}. Each {@link DeployMistake} in types, indexes, timers and events must also have
+ * a way out ({@code -Drafty.seeds=N}).
  */
 @Simulated
 class SchemaDaysTest {
@@ -86,7 +86,7 @@ class SchemaDaysTest {
   private int sent;
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of("rafty.sim.schema.seeds", 4, 60));
+    return Depth.seeds(Depth.seedCount(4, 60));
   }
 
   /** The last server may be a witness or a read replica, and each server may have a priority. */

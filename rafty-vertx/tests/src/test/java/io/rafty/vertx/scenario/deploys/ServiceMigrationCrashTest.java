@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Outages strike at any step of two migrations of the same map, while servers take snapshots and commands go on. Each
- * element must be converted once by each migration. {@code -Drafty.sim.migration.crashes=N} sets the number of seeds.
+ * element must be converted once by each migration. {@code -Drafty.seeds=N} sets the number of seeds.
  */
 @Simulated
 @Tag("full")
@@ -29,7 +29,7 @@ class ServiceMigrationCrashTest {
   private static final int OUTAGES = 3;
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of("rafty.sim.migration.crashes", 20, 400));
+    return Depth.seeds(Depth.seedCount(20, 400));
   }
 
   @ParameterizedTest

@@ -66,7 +66,7 @@ class WholeCommandsTest {
   private int current;
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of("rafty.sim.wholeCommands.seeds", 3, 100));
+    return Depth.seeds(Depth.seedCount(3, 100));
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.rafty.vertx.scenario.elections;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.BusyServers;
 import io.rafty.vertx.sim.Plant;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Simulated
 class FailoverTimeTest {
 
-  private static final int SEEDS = Integer.getInteger("rafty.sim.failover.seeds", 15);
+  private static final int SEEDS = Depth.seedCount(15);
 
   /**
    * Explains the expected times: the earlier of two random timeouts between 500 and 1,000 ms has a median of 646 ms.

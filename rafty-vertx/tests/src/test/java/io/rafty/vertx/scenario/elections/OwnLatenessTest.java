@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Simulated
 class OwnLatenessTest {
 
-  private static final long SEEDS = Depth.of("rafty.sim.busy.seeds", 10, 100);
+  private static final long SEEDS = Depth.seedCount(10, 100);
   private static final long TIMEOUT = RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT;
   private static final long EXCUSED = 3 * TIMEOUT;
 

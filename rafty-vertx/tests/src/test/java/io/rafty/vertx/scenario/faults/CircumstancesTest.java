@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Plays each {@link Workload} with seeds that have {@link Circumstances}, until all pairs of its options and conditions
- * have occurred. To need few runs, these seeds draw all options. {@code -Drafty.sim.varied.seeds=N} plays N seeds with
+ * have occurred. To need few runs, these seeds draw all options. {@code -Drafty.seeds=N} plays N seeds with
  * any options instead, and {@code -Drafty.sim.seed=S} only that seed. {@code -Drafty.sim.workload=NAME} selects one
  * workload.
  */
@@ -49,7 +49,7 @@ class CircumstancesTest {
   @MethodSource("workloads")
   void thePromisesHoldUnderEachOptionWhileAMemberIsImpaired(Workload workload) {
     Long single = Long.getLong("rafty.sim.seed");
-    Long count = Long.getLong("rafty.sim.varied.seeds");
+    Long count = Long.getLong("rafty.seeds");
     if (single != null) {
       play(workload, single);
     } else if (count != null) {

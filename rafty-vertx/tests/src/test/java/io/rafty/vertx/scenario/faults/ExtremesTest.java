@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@code -Drafty.sim.extreme.seeds=N} seeds of {@link ExtremeRun}. */
+/** Runs {@code -Drafty.seeds=N} seeds of {@link ExtremeRun}. */
 @Simulated
 @Tag("full")
 class ExtremesTest {
 
   @Test
   void aClusterWorksWithAllOptionsAndSizesThatAreAllowed() {
-    Seeds.check("ExtremesTest", Depth.of("rafty.sim.extreme.seeds", 6, 100),
+    Seeds.check("ExtremesTest", Depth.seedCount(6, 100),
       seed -> ExtremeRun.run(seed, Plant.NONE));
   }
 
@@ -26,7 +26,7 @@ class ExtremesTest {
   void eachCommandOfABatchGetsItsResultWhateverItsSize() {
     AtomicLong partialResponses = new AtomicLong();
 
-    Seeds.check("ExtremesTest", Depth.of("rafty.sim.extreme.seeds", 6, 100), seed ->
+    Seeds.check("ExtremesTest", Depth.seedCount(6, 100), seed ->
       partialResponses.addAndGet(ExtremeRun.runWithBursts(seed, Plant.NONE).of(BatchRules.PARTIAL_RESPONSES)));
 
     assertTrue(partialResponses.get() > 0 || Long.getLong("rafty.sim.seed") != null, "no batch had several responses");

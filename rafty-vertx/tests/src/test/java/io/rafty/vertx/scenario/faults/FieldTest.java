@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs {@code -Drafty.sim.field.seeds=N} seeds of {@link FieldRun}. */
+/** Runs {@code -Drafty.seeds=N} seeds of {@link FieldRun}. */
 @Simulated
 @Tag("full")
 class FieldTest {
 
   @Test
   void throughputReturnsAndTheStatusIsTrue() {
-    Seeds.check("FieldTest", Depth.of("rafty.sim.field.seeds", 2, 6), seed -> FieldRun.run(seed, Plant.NONE));
+    Seeds.check("FieldTest", Depth.seedCount(2, 6), seed -> FieldRun.run(seed, Plant.NONE));
   }
 
   /** In this seed, a firewall drops the calls of the preferred server, which could therefore not win an election. */

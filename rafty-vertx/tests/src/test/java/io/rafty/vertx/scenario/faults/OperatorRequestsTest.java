@@ -15,12 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the simulator with {@link OperatorRequests}. {@code -Drafty.sim.requests.seeds=N} sets the number of seeds. */
+/** Runs the simulator with {@link OperatorRequests}. {@code -Drafty.seeds=N} sets the number of seeds. */
 @Simulated
 @Tag("full")
 class OperatorRequestsTest {
 
-  private static final int SEEDS = Depth.of("rafty.sim.requests.seeds", 20, 200);
+  private static final int SEEDS = Depth.seedCount(20, 200);
   /** One of so many seeds also has {@link Pressure}, and so a service and several state machines. */
   private static final int UNDER_PRESSURE = 10;
   /** So many seeds are enough for all required events. */

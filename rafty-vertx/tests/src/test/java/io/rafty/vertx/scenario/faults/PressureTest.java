@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class PressureTest {
 
-  private static final long SEEDS = Depth.of("rafty.sim.pressure.seeds", 12, 200);
+  private static final long SEEDS = Depth.seedCount(12, 200);
   /** How many additional seeds may aim at a missing pair, in each of its two orders. */
   private static final int MAX_ATTEMPTS = Integer.getInteger("rafty.sim.pressure.attempts", 100);
 

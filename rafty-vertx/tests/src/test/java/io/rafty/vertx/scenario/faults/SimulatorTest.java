@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs five servers for a minute of virtual time under faults, with one seed after another: a fixed number, for
- * {@code -Drafty.sim.seconds=N} and until all required events have happened. {@code -Drafty.sim.seeds=N} runs N
+ * {@code -Drafty.sim.seconds=N} and until all required events have happened. {@code -Drafty.seeds=N} runs N
  * seeds instead; {@code -Drafty.sim.from=S} begins with seed S. {@code -Drafty.sim.seed=S} runs a single seed, prints
  * its story and writes its page.
  */
@@ -122,7 +122,7 @@ class SimulatorTest {
   }
 
   static void runSeeds(long from, long seconds) {
-    Long seeds = Long.getLong("rafty.sim.seeds");
+    Long seeds = Long.getLong("rafty.seeds");
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     Batch batch = seeds != null ? new Batch(from, seeds, () -> Plant.NONE)
       : new Batch(RICHEST, from, run -> run.done() >= FEWEST && System.nanoTime() >= end

@@ -8,13 +8,13 @@ import io.rafty.vertx.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
- * Seeded runs of situations that random faults seldom produce. {@code -Drafty.sim.special.seeds=N} sets the number of
+ * Seeded runs of situations that random faults seldom produce. {@code -Drafty.seeds=N} sets the number of
  * seeds for each kind of run.
  */
 @Simulated
 class SpecialRunsTest {
 
-  private static final long SEEDS = Depth.of("rafty.sim.special.seeds", 4, 10);
+  private static final long SEEDS = Depth.seedCount(4, 10);
 
   @Test
   void anIdleGroupReplacesItsLeadersSoonAndReadsNothingStale() {

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@code -Drafty.sim.operator.seeds=N} seeds of {@link OperatorRun}. */
+/** Runs {@code -Drafty.seeds=N} seeds of {@link OperatorRun}. */
 @Simulated
 @Tag("full")
 class FollowedAdviceTest {
@@ -25,7 +25,7 @@ class FollowedAdviceTest {
   @Test
   void whoeverFollowsTheAdviceLosesNothingAndGetsAWorkingCluster() {
     Set<String> seen = ConcurrentHashMap.newKeySet();
-    Seeds.check("FollowedAdviceTest", Integer.getInteger("rafty.sim.operator.seeds", Depth.of(16, 16, 100)),
+    Seeds.check("FollowedAdviceTest", Depth.seedCount(16, 16, 100),
       seed -> seen.addAll(OperatorRun.run(seed, Plant.NONE).names()));
     if (Long.getLong("rafty.sim.seed") == null) {
       assertEquals(List.of(), EXPECTED.stream().filter(event -> !seen.contains(event)).toList(), "never happened");

@@ -39,7 +39,7 @@ class ClusterTimeRateTest {
   }
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of(2, 20, 200));
+    return Depth.seeds(Depth.seedCount(2, 20, 200));
   }
 
   @ParameterizedTest

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class PoisonedDaysTest {
 
   private static final long FROM = Depth.firstSeed("rafty.sim.from");
-  private static final long DAYS = Depth.of("rafty.sim.seeds", 1, 3);
+  private static final long DAYS = Depth.seedCount(1, 3);
   private static final int HOURS = 60;
 
   private static final class Day {

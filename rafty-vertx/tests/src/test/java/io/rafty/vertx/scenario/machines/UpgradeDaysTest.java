@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class UpgradeDaysTest {
 
   private static final long FROM = Depth.firstSeed("rafty.sim.from");
-  private static final long DAYS = Depth.of("rafty.sim.seeds", 2, 6);
+  private static final long DAYS = Depth.seedCount(2, 6);
   private static final List<String> IDS = List.of("a", "b", "c");
   private static final List<String> COMMANDS = List.of("1", "2", "10", "garbage");
 

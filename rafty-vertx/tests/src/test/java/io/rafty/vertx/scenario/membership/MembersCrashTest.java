@@ -27,13 +27,13 @@ import org.junit.jupiter.api.Test;
 /**
  * Two new servers replace one or two of three old ones, and outages strike at any step. Each further attempt may remove
  * other servers, so it meets the entries of an attempt that was different. Every attempt must take effect as a whole or
- * not at all. {@code -Drafty.sim.members.seeds=N} sets the number of seeds.
+ * not at all. {@code -Drafty.seeds=N} sets the number of seeds.
  */
 @Simulated
 class MembersCrashTest {
 
   private static final List<String> OLD = List.of("a", "b", "c");
-  private static final int SEEDS = Depth.of("rafty.sim.members.seeds", 30, 1_000);
+  private static final int SEEDS = Depth.seedCount(30, 1_000);
   /** Enough seeds for an outage during a joint configuration. */
   private static final int ENOUGH_SEEDS = 30;
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Simulated
 class TurnoverTest {
 
-  private static final int SEEDS = Depth.of("rafty.sim.turnover.seeds", 3, 10);
+  private static final int SEEDS = Depth.seedCount(3, 10);
 
   private Turnover run;
   private SimCluster cluster;

@@ -14,13 +14,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Seeded runs in which work takes time. {@code -Drafty.sim.busy.seeds=N} sets the number of seeds for each kind of run.
+ * Seeded runs in which work takes time. {@code -Drafty.seeds=N} sets the number of seeds for each kind of run.
  */
 @Simulated
 @Tag("full")
 class BusyServersTest {
 
-  private static final long SEEDS = Depth.of("rafty.sim.busy.seeds", 10, 100);
+  private static final long SEEDS = Depth.seedCount(10, 100);
 
   @ParameterizedTest(name = "{0} groups")
   @ValueSource(ints = {1, 100})

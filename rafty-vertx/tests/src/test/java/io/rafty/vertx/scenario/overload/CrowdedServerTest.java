@@ -138,7 +138,7 @@ class CrowdedServerTest {
   @Test
   @Tag("full")
   void allInvariantsHoldUnderRandomFaults() {
-    for (long seed : Depth.seeds(Depth.of("rafty.crowd.seeds", 1, 3)).toArray()) {
+    for (long seed : Depth.seeds(Depth.seedCount(1, 3)).toArray()) {
       new SimRun(seed, new Among(new AtomicInteger(CROWD))).run();
     }
   }

@@ -277,7 +277,7 @@ class EventShareTest {
   }
 
   static LongStream seeds() {
-    return Depth.seeds(Depth.of(1, 3, 100)).asLongStream();
+    return Depth.seeds(Depth.seedCount(1, 3, 100)).asLongStream();
   }
 
   @ParameterizedTest

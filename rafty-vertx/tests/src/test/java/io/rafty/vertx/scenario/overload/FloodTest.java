@@ -14,13 +14,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Seeded runs with faults during floods of requests: {@code -Drafty.sim.flood.seeds=N}. */
+/** Seeded runs with faults during floods of requests: {@code -Drafty.seeds=N}. */
 @Simulated
 @Tag("full")
 class FloodTest {
 
   private static final int CI_SEEDS = 30;
-  private static final long SEEDS = Depth.of("rafty.sim.flood.seeds", CI_SEEDS, 300);
+  private static final long SEEDS = Depth.seedCount(CI_SEEDS, 300);
   private static final List<String> EXPECTED = List.of("commands that succeeded", "reads that succeeded",
     "commands with unknown outcome", "commands rejected: OVERLOADED", "commands rejected: NO_LEADER",
     "commands rejected: STOPPED", "commands that come again after they were applied", BatchRules.BATCHES,

@@ -138,7 +138,7 @@ class ProgressAtLimitsTest {
 
   static Stream<Arguments> runs() {
     return Stream.of(WorkKind.values()).flatMap(kind -> Stream.of(Limit.values())
-      .flatMap(limit -> Depth.seeds(Depth.of(1, 1, 10)).mapToObj(seed -> Arguments.of(kind, limit, seed))));
+      .flatMap(limit -> Depth.seeds(Depth.seedCount(1, 1, 10)).mapToObj(seed -> Arguments.of(kind, limit, seed))));
   }
 
   @ParameterizedTest

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class TinyBudgetTest {
 
-  private static final long SEEDS = Depth.of("rafty.sim.budget.seeds", 3, 60);
+  private static final long SEEDS = Depth.seedCount(3, 60);
 
   @Test
   void raftKeepsItsInvariants() {

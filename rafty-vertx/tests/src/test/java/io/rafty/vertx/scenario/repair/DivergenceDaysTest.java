@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class DivergenceDaysTest {
 
   private static final long FROM = Depth.firstSeed("rafty.sim.from");
-  private static final long DAYS = Depth.of("rafty.sim.seeds", 6, 24);
+  private static final long DAYS = Depth.seedCount(6, 24);
   private static final List<String> CLUSTERS =
     List.of("a b c", "a b c r", "a b c d", "a b c d e", "a b c w1 w2", "a b c d w r");
   /** Far more than all commands of a day add. */

@@ -36,12 +36,12 @@ import org.junit.jupiter.api.Test;
 /**
  * Outages strike at any step of a repair, and of the attempts that follow, also on the servers that permit the repair
  * and send the state. The server must return with all commands, and "quarantined data is kept" (Disaster recovery).
- * {@link StoppedDamageTest} varies the damage instead. {@code -Drafty.sim.repair.crashes=N} sets the number of seeds.
+ * {@link StoppedDamageTest} varies the damage instead. {@code -Drafty.seeds=N} sets the number of seeds.
  */
 @Simulated
 class RepairCrashTest {
 
-  private static final int SEEDS = Depth.of("rafty.sim.repair.crashes", 80, 1_000);
+  private static final int SEEDS = Depth.seedCount(80, 1_000);
   /** Enough seeds for an outage in each stage. */
   private static final int ENOUGH_SEEDS = 80;
   private static final Set<String> STAGES = Set.of("repair-moving", "repair-copying", "repair-done");

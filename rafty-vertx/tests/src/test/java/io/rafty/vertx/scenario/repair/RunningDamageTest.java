@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Files of running servers are damaged, truncated or deleted, on any number of servers, while commands go on and disks
  * are replaced. No server stops, no command is lost, and in the end all servers start again from their disks. Runs
- * {@code -Drafty.sim.damage.seeds=N} seeds.
+ * {@code -Drafty.seeds=N} seeds.
  */
 @Simulated
 @Tag("full")
@@ -39,7 +39,7 @@ class RunningDamageTest {
 
   @Test
   void runningServersRepairTheirDisks() {
-    Seeds.check("RunningDamageTest", Depth.of("rafty.sim.damage.seeds", 8, 200), seed -> new Run(seed).play());
+    Seeds.check("RunningDamageTest", Depth.seedCount(8, 200), seed -> new Run(seed).play());
     assertTrue(Long.getLong("rafty.sim.seed") != null || repaired.equals(Set.of("log", "snapshot")), "" + repaired);
   }
 

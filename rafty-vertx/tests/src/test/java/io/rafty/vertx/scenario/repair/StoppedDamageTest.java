@@ -27,19 +27,19 @@ import org.junit.jupiter.api.Test;
 /**
  * A stopped server's files are lost or damaged, or an operator orders the repair of a running server. Power fails at
  * any moment of the repair. The server is only restarted, and must recover with all commands. Runs
- * {@code -Drafty.sim.repair.seeds=N} seeds.
+ * {@code -Drafty.seeds=N} seeds.
  */
 @Simulated
 class StoppedDamageTest {
 
   @Test
   void aServerWithABadCopyHealsItself() {
-    Seeds.check("StoppedDamageTest", Depth.of("rafty.sim.repair.seeds", 8, 200), seed -> new Run(seed).play());
+    Seeds.check("StoppedDamageTest", Depth.seedCount(8, 200), seed -> new Run(seed).play());
   }
 
   @Test
   void twoOfThreeAreNeverBothWithoutTheirData() {
-    Seeds.check("StoppedDamageTest", Depth.of("rafty.sim.repair.seeds", 8, 200), seed -> new Run(seed).playTwo());
+    Seeds.check("StoppedDamageTest", Depth.seedCount(8, 200), seed -> new Run(seed).playTwo());
   }
 
   /** Plays one seed, for a planted bug. */

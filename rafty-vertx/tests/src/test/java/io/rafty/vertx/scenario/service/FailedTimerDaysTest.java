@@ -25,7 +25,7 @@ class FailedTimerDaysTest {
   private static final int ROUNDS = 120;
 
   static IntStream seeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.service.seeds", Depth.of(2, 10, 200)));
+    return Depth.seeds(Depth.seedCount(2, 10, 200));
   }
 
   @ParameterizedTest

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Plays {@link ServiceRun} and {@link TransactionRun}: more seeds with {@code -Drafty.sim.service.seeds=1000}. */
+/** Plays {@link ServiceRun} and {@link TransactionRun}: more seeds with {@code -Drafty.seeds=1000}. */
 @Simulated
 @Tag("full")
 class ServiceDaysTest {
 
   static IntStream seeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.service.seeds", Depth.of(6, 100)));
+    return Depth.seeds(Depth.seedCount(6, 100));
   }
 
   @ParameterizedTest
@@ -57,6 +57,6 @@ class ServiceDaysTest {
   }
 
   static IntStream transactionSeeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.service.seeds", Depth.of(1, 6, 100)));
+    return Depth.seeds(Depth.seedCount(1, 6, 100));
   }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 class JobOperationsSimulationTest {
 
-  private static final long SEEDS = Depth.of("rafty.jobs.seeds", 4, 100);
+  private static final long SEEDS = Depth.seedCount(4, 100);
   private static final long FROM = Depth.firstSeed("rafty.sim.from");
   private static final int SEEDS_FOR_A_BUG = 10;
   /** Up to this number of seeds, the test plays more seeds until all required events have happened. */

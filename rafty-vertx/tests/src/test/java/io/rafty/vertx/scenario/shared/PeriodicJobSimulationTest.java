@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 class PeriodicJobSimulationTest {
 
-  private static final long SEEDS = Depth.of("rafty.jobs.seeds", 8, 100);
+  private static final long SEEDS = Depth.seedCount(8, 100);
   private static final long FROM = Depth.firstSeed("rafty.sim.from");
   private static final int SEEDS_FOR_A_BUG = 10;
   /**

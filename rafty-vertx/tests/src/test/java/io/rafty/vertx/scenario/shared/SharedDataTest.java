@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 public class SharedDataTest {
 
-  private static final long SEEDS = Depth.of("rafty.shared.seeds", 1, 5);
+  private static final long SEEDS = Depth.seedCount(1, 5);
   private static final long FROM = Depth.firstSeed("rafty.sim.from");
 
   /** A seed that covers all required events. If a change alters its run, the test continues with more seeds. */

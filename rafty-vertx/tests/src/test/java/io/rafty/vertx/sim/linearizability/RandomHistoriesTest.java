@@ -25,7 +25,7 @@ class RandomHistoriesTest {
 
   @Test
   void theHistoryOfARealMachineIsLinearizable() {
-    for (long seed : Depth.seeds(Depth.of(170, 500)).toArray()) {
+    for (long seed : Depth.seeds(Depth.seedCount(170, 500)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       History history = Sample.history(Sample.draw(random.nextLong(), shape(random)));
       assertEquals(Optional.empty(), Linearizability.check(history), "seed " + seed);

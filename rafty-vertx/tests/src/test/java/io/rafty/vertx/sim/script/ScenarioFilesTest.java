@@ -45,7 +45,7 @@ class ScenarioFilesTest {
   @ParameterizedTest
   @MethodSource("names")
   void expectationsHoldForOtherSeeds(String name) {
-    for (long seed : Depth.seeds(Depth.of(1, 5)).map(seed -> seed + 2).toArray()) {
+    for (long seed : Depth.seeds(Depth.seedCount(1, 5)).map(seed -> seed + 2).toArray()) {
       Scenario.named(name).play(seed, Plant.NONE);
     }
   }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.scenario.faults;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.scenario.shared.SharedDataTest;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class SeedsTrial {
 
   private static final long SECONDS = Long.getLong("rafty.sim.seconds", 600);
   private static final long FROM = Long.getLong("rafty.sim.from", 10_000);
-  private static final long SHARED = Long.getLong("rafty.shared.seeds", 200);
+  private static final long SHARED = Depth.seedCount(200);
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)

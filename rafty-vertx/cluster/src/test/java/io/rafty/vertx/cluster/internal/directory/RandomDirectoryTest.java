@@ -33,7 +33,7 @@ class RandomDirectoryTest {
   private final Map<String, List<String>> cache = new HashMap<>();
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of(1, 5, 50));
+    return Depth.seeds(Depth.seedCount(1, 5, 50));
   }
 
   @ParameterizedTest

@@ -90,11 +90,11 @@ class RandomRequestsTest implements Env {
   private long index;
 
   static IntStream seeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(1, 30, 150)));
+    return Depth.seeds(Depth.seedCount(1, 30, 150));
   }
 
   static IntStream outageSeeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(1, 8, 50)));
+    return Depth.seeds(Depth.seedCount(1, 8, 50));
   }
 
   @ParameterizedTest

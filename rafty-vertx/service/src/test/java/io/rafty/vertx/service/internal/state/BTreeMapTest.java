@@ -56,7 +56,7 @@ class BTreeMapTest {
   private BTreeMap tree;
 
   static IntStream seeds() {
-    return Depth.seeds(Depth.of(1, 4, 100));
+    return Depth.seeds(Depth.seedCount(1, 4, 100));
   }
 
   private static String letters(int number) {

@@ -152,7 +152,7 @@ class OverloadRetriesTest {
 
   @Test
   void underRandomOutcomesNoWriteOvertakesALaterWriteOfTheSameData() {
-    for (int seed : Depth.seeds(Depth.of(1_000, 20_000)).toArray()) {
+    for (int seed : Depth.seeds(Depth.seedCount(1_000, 20_000)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Command> calls = new ArrayList<>();
       List<Future<SharedReply>> results = new ArrayList<>();
