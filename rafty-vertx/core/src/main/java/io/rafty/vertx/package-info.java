@@ -3,7 +3,7 @@
  *
  * <ul>
  *   <li>{@link io.rafty.vertx.RaftVerticle} runs a server, which {@link io.rafty.vertx.RaftOptions} configure.
- *   <li>{@link io.rafty.vertx.service.Service} declares replicated state as Java records and collections. Most
+ *   <li>{@code io.rafty.vertx.service.Service} declares replicated state as Java records and collections. Most
  *       applications need nothing else. To replicate commands as bytes, implement {@link io.rafty.vertx.StateMachine}.
  *   <li>{@link io.rafty.vertx.RaftNode} sends commands and queries, and changes the members.
  *   <li>{@link io.rafty.vertx.RejectedException} and {@link io.rafty.vertx.UnknownOutcomeException} tell whether a
