@@ -454,7 +454,7 @@
                 </goals>
                 <configuration>
                   <signaturesFiles>${lint.folder}/forbidden/host-names.txt</signaturesFiles>
-                  <excludes>**/benchmarks/**,**/NameLookup.class,**/tool/remote/Server.class,**/examples/TrainingRun.class,**/examples/custom/WebClientPeers.class,**/HttpPeers.class,**/HttpTransport.class,**/MemberProbe.class,**/FreePorts.class</excludes>
+                  <excludes>**/benchmarks/**,**/NameLookup.class,**/tool/internal/remote/Server.class,**/examples/TrainingRun.class,**/examples/custom/WebClientPeers.class,**/HttpPeers.class,**/HttpTransport.class,**/MemberProbe.class,**/FreePorts.class</excludes>
                 </configuration>
               </execution>
               <execution>
