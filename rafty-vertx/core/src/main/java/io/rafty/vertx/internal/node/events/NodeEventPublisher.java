@@ -60,7 +60,9 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
   /** The fast path for a turn while the node is steady. A new condition is noticed at the next heartbeat or tick. */
   public void publishIndexes(Ready ready) {
     NodeState state = core.withIndexes(announcer.latest());
-    assert context.isEventful() || !state.running() || state.equals(core.state()) : "a steady node has changed";
+    // applying may have published a note earlier in this turn
+    assert context.isEventful() || !state.running() || state.equals(core.state(state.note()))
+      : "a steady node has changed";
     announcer.publishIndexes(state);
   }
 
