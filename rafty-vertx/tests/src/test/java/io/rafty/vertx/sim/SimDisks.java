@@ -109,6 +109,16 @@ public final class SimDisks {
     return log.list().contains("repair-moving") && HARD_STATE.stream().noneMatch(log.list()::contains);
   }
 
+  /**
+   * False also while a power failure can undo the move of the hard state, and entries keep a new log from opening. The
+   * server may then return as what it was.
+   */
+  boolean isHardStateGoneForGood() {
+    boolean mayReturn = HARD_STATE.stream().anyMatch(name -> log.durableLength(name) > 0)
+      && log.list().stream().anyMatch(name -> name.matches("\\d+\\.log"));
+    return !mayReturn && log.list().stream().noneMatch(name -> name.startsWith("hard-state"));
+  }
+
   /** Loses the log, but not its snapshots. */
   void loseLog() {
     database.lose();

@@ -308,8 +308,7 @@ public final class SimServer {
   /** Called before a log is opened. A server that has set its files aside counts as a new one. */
   void opening() {
     localReads.opening();
-    if (cluster.repairs() && !serverId().equals(ServerId.NONE)
-      && disks.log().list().stream().noneMatch(name -> name.startsWith("hard-state"))) {
+    if (cluster.repairs() && !serverId().equals(ServerId.NONE) && disks.isHardStateGoneForGood()) {
       cluster.tell(this, Kind.NOTE, "has set its data aside");
       cluster.coverage().count("folders set aside by their server");
       forget();
