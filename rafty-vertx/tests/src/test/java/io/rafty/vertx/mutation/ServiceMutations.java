@@ -66,7 +66,7 @@ final class ServiceMutations {
       ROLLBACKS.catches("A changed type is accepted", "service/json/SchemaComparison",
         "conflict(place, changedType(field), CHANGE_OF_TYPE);", ""),
       MESSAGES.catches("A migration cannot continue once its keys have gained a field",
-        "service/state/CollectionTraversal", " && !keepsFields(fieldNames(json), fieldNames(current))", ""),
+        "service/state/CollectionTraversal", " && !isExtensionOf(parse(json), parse(current))", ""),
       BACKFILLS.catches("A backfill skips its last entry", "service/state/CollectionTraversal",
         "compare(key, lastKey) <= 0 ?", "compare(key, lastKey) < 0 ?"),
       GUARDS.catches("A value in a new field is dropped until its version is reached", "service/json/ObjectSerializer",

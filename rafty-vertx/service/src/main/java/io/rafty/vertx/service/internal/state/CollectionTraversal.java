@@ -1,10 +1,11 @@
 package io.rafty.vertx.service.internal.state;
 
-import com.fasterxml.jackson.core.JsonToken;
 import io.rafty.vertx.service.internal.json.Json;
 import io.rafty.vertx.service.internal.json.TypeSerializer;
 import io.vertx.core.buffer.Buffer;
-import java.nio.charset.StandardCharsets;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,38 +186,35 @@ public final class CollectionTraversal {
   }
 
   /**
-   * Continues after a position. The keys may have gained a field or a wider type meanwhile, which does not change their
-   * order. Such a change cannot be taken back, so it must not stop the migration.
+   * Continues after a position. The keys may have gained a field or a wider type meanwhile. Neither changes their
+   * order, and neither can be taken back, so they must not stop the migration.
    */
   public void resumeAfter(String json) {
     position = collection instanceof StoredMap ? decodeKey(json) : Integer.valueOf(json);
     String current = position();
-    if (!current.equals(json) && !keepsFields(fieldNames(json), fieldNames(current))) {
-      throw new UnstorableException("the fields of the keys of " + field() + " have changed, and with them the order of"
-        + " its elements: deploy a version that has the old fields in their old order, until the migration has ended");
+    if (!current.equals(json) && !isExtensionOf(parse(json), parse(current))) {
+      throw new UnstorableException("the keys of " + field() + " have changed, and perhaps the order of its elements:"
+        + " until the migration has ended, deploy a version that has the old fields in their old order, and a"
+        + " constructor that leaves their values as they are");
     }
   }
 
-  /** True if the new names contain the old names in the same order. */
-  private static boolean keepsFields(List<String> before, List<String> after) {
-    int kept = 0;
-    for (String name : after) {
-      kept += kept < before.size() && before.get(kept).equals(name) ? 1 : 0;
-    }
-    return kept == before.size();
+  private static @Nullable Object parse(String json) {
+    return Buffer.buffer(json).toJsonValue();
   }
 
-  private static List<String> fieldNames(String json) {
-    List<String> names = new ArrayList<>();
-    Json.read(List.of(json.getBytes(StandardCharsets.UTF_8)), in -> {
-      while (in.nextToken() != null) {
-        if (in.currentToken() == JsonToken.FIELD_NAME) {
-          names.add(in.currentName());
-        }
-      }
-      return names;
-    });
-    return names;
+  /** True if a JSON value has kept all its values, in their order. */
+  static boolean isExtensionOf(@Nullable Object before, @Nullable Object after) {
+    if (before instanceof JsonObject old && after instanceof JsonObject now) {
+      return now.fieldNames().stream().filter(old::containsKey).toList().equals(List.copyOf(old.fieldNames()))
+        && old.stream().allMatch(field -> isExtensionOf(field.getValue(), now.getValue(field.getKey())));
+    } else if (before instanceof JsonArray old && after instanceof JsonArray now) {
+      return old.size() == now.size()
+        && IntStream.range(0, old.size()).allMatch(at -> isExtensionOf(old.getValue(at), now.getValue(at)));
+    } else if (before instanceof Number && after instanceof Number) {
+      return new BigDecimal(before.toString()).compareTo(new BigDecimal(after.toString())) == 0;
+    }
+    return Objects.equals(before, after);
   }
 
   private String field() {
