@@ -1,9 +1,13 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.log.DurableFrames;
+import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.rafty.vertx.testkit.internal.SimDisk;
 import io.rafty.vertx.testkit.internal.StoryEvent.Kind;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -17,6 +21,7 @@ public final class SimDisks {
   private final SimServer server;
   private final LongSupplier latency;
   private final SimDatabase database = new SimDatabase();
+  private final Map<String, SnapshotStore> databaseCopies = new HashMap<>();
   private SimDisk log;
   private SimDisk snapshots;
   private SimDisk journal;
@@ -117,6 +122,21 @@ public final class SimDisks {
     boolean mayReturn = HARD_STATE.stream().anyMatch(name -> log.durableLength(name) > 0)
       && log.list().stream().anyMatch(name -> name.matches("\\d+\\.log"));
     return !mayReturn && log.list().stream().noneMatch(name -> name.startsWith("hard-state"));
+  }
+
+  /**
+   * The store for a copy of the database in a quarantine folder. The disk does not list that copy, so the store is
+   * empty unless the folder has other files.
+   */
+  SnapshotStore databaseCopy(String path) {
+    String folder = path.substring(0, path.indexOf('/') + 1);
+    if (log.list().stream().noneMatch(name -> name.startsWith(folder))) {
+      databaseCopies.remove(path);
+    }
+    SnapshotStore store = databaseCopies.computeIfAbsent(path, any -> InMemorySnapshots.create());
+    // a crash may have left it open
+    store.close();
+    return store;
   }
 
   /** Loses the log, but not its snapshots. */

@@ -3,7 +3,6 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.internal.server.RepairableFolder;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
-import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import java.util.concurrent.Callable;
@@ -39,7 +38,6 @@ record SimFolder(SimDisks disks, boolean twoFileSystems) implements RepairableFo
   @Override
   public SnapshotStore store(String path) {
     disks.reopenSnapshots();
-    return path.equals(RepairableFolder.SNAPSHOTS) ? FileSnapshots.create(disks.snapshots())
-      : InMemorySnapshots.create();
+    return path.equals(RepairableFolder.SNAPSHOTS) ? FileSnapshots.create(disks.snapshots()) : disks.databaseCopy(path);
   }
 }

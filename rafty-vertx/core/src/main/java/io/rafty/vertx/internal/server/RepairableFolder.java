@@ -333,6 +333,11 @@ public final class RepairableFolder implements DataFolderRepairOperations {
     }
 
     @Override
+    public boolean isResumed() {
+      return resumes;
+    }
+
+    @Override
     public Future<Void> move() {
       return disks.run(log, this::moveHardState).compose(done -> move(log, ENTRIES, name))
         .compose(done -> move(log, OutvotedMark.NAME, name))

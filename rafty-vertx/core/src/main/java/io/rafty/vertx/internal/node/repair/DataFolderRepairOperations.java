@@ -43,6 +43,9 @@ public interface DataFolderRepairOperations {
     /** A snapshot store inside this folder, for a copy of the application's database. */
     SnapshotStore database();
 
+    /** True if an interrupted repair has begun to move files here, and so has already copied the database. */
+    boolean isResumed();
+
     /**
      * Moves all files into this folder. After a crash, the data folder is unchanged, empty, or in a state that startup
      * rejects.

@@ -96,7 +96,8 @@ final class DataQuarantine {
    */
   private Future<Boolean> keepState(QuarantineFolder quarantine, ApprovedRepair permit, Supplier<Future<?>> again) {
     return context.step(context::whenCallsHaveEnded).compose(idle -> context.step(context.machine()::stored))
-      .compose(stored -> stored == 0 || permit.stateIsKept() ? Future.succeededFuture(stored > 0)
+      .compose(stored -> stored == 0 || permit.stateIsKept() || quarantine.isResumed()
+        ? Future.succeededFuture(stored > 0)
         : copy(quarantine.database(), new SnapshotMeta(stored, 1, permit.members(), 1))
           .recover(cause -> Future.failedFuture("its database cannot be copied: " + Failures.message(cause)
             + ". To repair it by hand, " + StartupRepair.BY_HAND))
