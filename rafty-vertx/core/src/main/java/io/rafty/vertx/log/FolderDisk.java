@@ -133,10 +133,14 @@ public class FolderDisk implements Disk {
       files.add(file);
       return file;
     } catch (FileSystemException e) {
-      // its subclasses have other causes
-      throw e.getClass() == FileSystemException.class && isFull()
-        ? new DiskFullException(String.valueOf(e.getMessage()), e) : e;
+      throw asDiskFull(e);
     }
+  }
+
+  /** Returns the same exception unless the disk is full. An exception of a more specific class has another cause. */
+  private IOException asDiskFull(IOException e) {
+    return (e.getClass() == FileSystemException.class || e.getClass() == IOException.class) && isFull()
+      ? new DiskFullException(String.valueOf(e.getMessage()), e) : e;
   }
 
   final Path folder() {
@@ -156,12 +160,16 @@ public class FolderDisk implements Disk {
   public void rename(String from, String to) throws IOException {
     Path target = folder.resolve(to).normalize();
     Path other = Objects.requireNonNull(target.getParent());
-    if (!other.equals(folder)) {
-      FolderLock.makeFolder(other);
-    }
-    Files.move(folder.resolve(from), target, StandardCopyOption.ATOMIC_MOVE);
-    if (!other.equals(folder)) {
-      FolderLock.sync(other);
+    try {
+      if (!other.equals(folder)) {
+        FolderLock.makeFolder(other);
+      }
+      Files.move(folder.resolve(from), target, StandardCopyOption.ATOMIC_MOVE);
+      if (!other.equals(folder)) {
+        FolderLock.sync(other);
+      }
+    } catch (IOException e) {
+      throw asDiskFull(e);
     }
     files.stream().filter(file -> file.path.equals(folder.resolve(from)))
       .forEach(file -> file.path = folder.resolve(to));
@@ -169,7 +177,11 @@ public class FolderDisk implements Disk {
 
   @Override
   public void syncFolder() throws IOException {
-    FolderLock.sync(folder);
+    try {
+      FolderLock.sync(folder);
+    } catch (IOException e) {
+      throw asDiskFull(e);
+    }
   }
 
   /**

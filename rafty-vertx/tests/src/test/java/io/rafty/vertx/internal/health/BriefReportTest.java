@@ -1,7 +1,9 @@
 package io.rafty.vertx.internal.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.internal.health.PeerQuestion.Report;
@@ -12,12 +14,15 @@ import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.Log;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +32,7 @@ class BriefReportTest {
 
   /** Longer than a leader uses the figures of a voter. */
   private static final long SURVEY_MILLIS = 61_000;
+  private static final DiskUsage USAGE = new DiskUsage(1L << 20, 50L << 30, 100L << 30);
 
   private final SimCluster cluster = SimCluster.of(5).unwrapped().machines(KeyValueStateMachine::create);
   private final List<Report> requested = new ArrayList<>();
@@ -38,11 +44,12 @@ class BriefReportTest {
   void start() {
     cluster.plant(new Plant() {
       @Override
-      public Log log(String server, Log log) {
+      public Log believed(String server, Log log) {
         return (Log) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Log.class},
           (proxy, method, arguments) -> {
             diskReads += List.of("usage", "read").contains(method.getName()) ? 1 : 0;
-            return method.invoke(log, arguments);
+            return method.getName().equals("usage") ? Future.succeededFuture(Optional.of(USAGE))
+              : method.invoke(log, arguments);
           });
       }
 
@@ -94,6 +101,22 @@ class BriefReportTest {
     assertEquals(0, diskReads);
     cluster.await(leader.node().inspect(leader.id().equals("a") ? "b" : "a"));
     assertNotEquals(0, diskReads);
+  }
+
+  @Test
+  void theFreeSpaceOfAVoterIsForgottenIfItKeepsRespondingWithoutIt() {
+    String voter = leader.id().equals("a") ? "b" : "a";
+    cluster.await(leader.node().inspect(voter));
+    survey();
+    assertTrue(hasSeenFreeSpace(voter));
+    for (int minutes = 0; minutes < 5; minutes++) {
+      survey();
+    }
+    assertFalse(hasSeenFreeSpace(voter));
+  }
+
+  private boolean hasSeenFreeSpace(String voter) {
+    return MemberReport.read(cluster.await(leader.node().inspect(leader.id()))).sightingOf(voter).isPresent();
   }
 
   @Test

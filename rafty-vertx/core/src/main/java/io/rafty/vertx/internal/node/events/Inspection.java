@@ -32,6 +32,9 @@ import java.util.function.Function;
 /** Sends a {@link PeerQuestion} to another member, and finds out why a member does not respond. */
 public final class Inspection {
 
+  /** If a member still responds this long after it has reported its free space, that figure explains no later exit. */
+  private static final long FREE_SPACE_MILLIS = 300_000;
+
   private record FreeSpace(long bytes, long at) {
   }
 
@@ -99,7 +102,7 @@ public final class Inspection {
     Future<MemberReport> response = send(member, clusterId, question).map(JsonObject::new).map(MemberReport::read);
     response.compose(report -> requireAuthor(member, report)).onComplete(answer -> env.execute(() -> {
       if (answer.succeeded()) {
-        answer.result().freeBytes().ifPresent(free -> freeSpace.put(member.id(), new FreeSpace(free, env.now())));
+        noteFreeSpace(member.id(), answer.result());
         promise.tryComplete(answer.result().json());
       } else {
         causeOf(answer.cause(), member, clusterId, question).onSuccess(cause ->
@@ -107,6 +110,11 @@ public final class Inspection {
       }
     }));
     return promise.future();
+  }
+
+  private void noteFreeSpace(String id, MemberReport report) {
+    report.freeBytes().ifPresent(free -> freeSpace.put(id, new FreeSpace(free, env.now())));
+    freeSpace.computeIfPresent(id, (any, free) -> env.now() - free.at() > FREE_SPACE_MILLIS ? null : free);
   }
 
   /** Another server of the cluster may have taken the member's address. Its report says nothing about the member. */
