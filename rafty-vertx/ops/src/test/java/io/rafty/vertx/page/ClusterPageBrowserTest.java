@@ -378,7 +378,7 @@ class ClusterPageBrowserTest {
     assertEquals("Server 1 is taking over as the leader", browser.text("#headline"));
     assertEquals(0, browser.evaluate("document.querySelectorAll('[data-tone=bad], [data-tone=warn]').length"));
 
-    show(healthyThree().fails("3", "this server belongs to cluster '', but the request is for cluster 'c'").node());
+    show(healthyThree().isEmpty("3").node());
     assertEquals("joining", browser.text(card("3") + " .badge"));
     assertEquals("Server 3 is joining, and has no data yetWait for 3 to join. If it does not, check its peers.",
       browser.evaluate("document.querySelector('" + card("3") + " .note').textContent"));

@@ -8,6 +8,8 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.internal.health.conditions.MissingReportCause;
+import io.rafty.vertx.internal.health.conditions.MissingReportCause.Cause;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -15,6 +17,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -23,7 +26,7 @@ final class FakeNode {
 
   final AtomicInteger questions = new AtomicInteger();
   private final Map<String, JsonObject> reports = new ConcurrentHashMap<>();
-  private final Map<String, String> failures = new ConcurrentHashMap<>();
+  private final Set<String> empty = ConcurrentHashMap.newKeySet();
   private final List<Member> members;
   private final String own;
 
@@ -41,10 +44,10 @@ final class FakeNode {
     return this;
   }
 
-  /** The member sends no report, for that reason. */
-  FakeNode fails(String id, String why) {
+  /** A server without data responds in place of the member. */
+  FakeNode isEmpty(String id) {
     reports.remove(id);
-    failures.put(id, why);
+    empty.add(id);
     return this;
   }
 
@@ -72,7 +75,7 @@ final class FakeNode {
   private Future<JsonObject> inspect(String id) {
     questions.incrementAndGet();
     return reports.containsKey(id) ? Future.succeededFuture(reports.get(id))
-      : Future.failedFuture(new RejectedException(Reason.NOT_CONFIRMED,
-        failures.getOrDefault(id, "server '" + id + "' is silent")));
+      : Future.failedFuture(new RejectedException(Reason.NOT_CONFIRMED, "server '" + id + "' is silent")
+        .initCause(new MissingReportCause(empty.contains(id) ? Cause.EMPTY : Cause.UNKNOWN)));
   }
 }
