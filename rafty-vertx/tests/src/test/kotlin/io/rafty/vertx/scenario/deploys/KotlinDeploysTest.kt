@@ -1,6 +1,7 @@
 package io.rafty.vertx.scenario.deploys
 
 import io.rafty.vertx.Simulated
+import io.rafty.vertx.scenario.Shops
 import io.rafty.vertx.service.Service
 import io.rafty.vertx.service.Since
 import java.util.UUID
