@@ -109,6 +109,39 @@ class ModulePathTest {
       + " -Drafty.cluster.loopbackPorts=1 -m example/example.Note", "class example.Note\n");
   }
 
+  @ParameterizedTest
+  @MethodSource("jdks")
+  @Tag("full")
+  void aCustomStateMachineNeedsOnlyTheCore(String jdk) throws IOException {
+    String path = compiled("module example { requires io.rafty.vertx.core; }",
+      Files.writeString(folder.resolve("Echo.java"), """
+        package example;
+
+        import io.rafty.vertx.RaftOptions;
+        import io.rafty.vertx.RaftVerticle;
+        import io.rafty.vertx.StateMachine;
+        import io.vertx.core.Future;
+        import io.vertx.core.Vertx;
+        import io.vertx.core.buffer.Buffer;
+
+        public class Echo {
+          public static void main(String[] args) {
+            try {
+              StateMachine echo = (index, command) -> Future.succeededFuture(command);
+              var raft = RaftVerticle.create(
+                new RaftOptions().setNodeId("a").setPort(Integer.parseInt(args[0])).setDataFolder("data"), echo);
+              Vertx.vertx().deployVerticle(raft).await();
+              System.out.println(raft.node().request(Buffer.buffer("hello")).await());
+            } catch (Throwable failure) {
+              failure.printStackTrace();
+            }
+            System.exit(0);
+          }
+        }"""), modules(name -> !name.startsWith("io.rafty.") || name.equals("io.rafty.vertx.core")));
+
+    type(jdk, path, "java -p \"$MODULES\" -m example/example.Echo " + FreePorts.take(1).get(0), "hello\n");
+  }
+
   private static String modules(Predicate<String> available) {
     return NamedModules.ALL.stream().filter(module -> available.test(module.descriptor().name()))
       .map(module -> NamedModules.place(module).toString()).collect(Collectors.joining(File.pathSeparator));

@@ -44,11 +44,19 @@ class ReleasedModulesTest {
     return module.exports().stream().filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source);
   }
 
+  /** A program that requires a module also reads the modules of the library that this module passes on. */
+  private void listReadable(String required, ModuleDescriptor module) {
+    exportsOf(module).forEach(name -> listing.add(required, "exports " + name));
+    List<String> passedOn = module.requires().stream()
+      .filter(other -> other.modifiers().contains(Requires.Modifier.TRANSITIVE)).map(Requires::name).toList();
+    passedOn.forEach(other -> listing.add(required, "requires transitive " + other));
+    NamedModules.ours().stream().filter(other -> passedOn.contains(other.descriptor().name()))
+      .forEach(other -> listReadable(required, other.descriptor()));
+  }
+
   private void list(ModuleDescriptor module) {
-    exportsOf(module).forEach(name -> listing.add(module.name(), "exports " + name));
+    listReadable(module.name(), module);
     module.provides().forEach(service -> listing.add(module.name(), "provides " + service.service()));
-    module.requires().stream().filter(other -> other.modifiers().contains(Requires.Modifier.TRANSITIVE))
-      .forEach(other -> listing.add(module.name(), "requires transitive " + other.name()));
     List<String> needed = module.requires().stream()
       .filter(other -> !other.modifiers().contains(Requires.Modifier.STATIC)).map(Requires::name).toList();
     OPTIONAL.stream().filter(other -> !needed.contains(other) && !other.equals(module.name()))
