@@ -29,7 +29,7 @@ class UpgradesPageTest {
     Map.entry("`hard-state` and its copy", List.of("storage/segments/StateRecord")),
     Map.entry("`*.log`", List.of("storage/segments/SegmentHeader")),
     Map.entry("`rafty-applied`, the last applied entry", List.of("storage/segments/AppliedIndexFile")),
-    Map.entry("`rafty-markers`, the saved markers of the cluster manager", List.of("cluster/internal/MarkerFile")),
+    Map.entry("`rafty-markers`, the saved markers of the cluster manager", List.of("cluster/MarkerFile")),
     Map.entry("the journal of groups", List.of("storage/journal/JournalRecord")),
     Map.entry("`*.snapshot`, backups", List.of("storage/snapshots/SnapshotFile")),
     Map.entry("sessions in a snapshot", List.of("session/TableSnapshot")),
@@ -54,7 +54,8 @@ class UpgradesPageTest {
     for (SourceFile file : SourceFile.ofProject()) {
       Matcher newest = NEWEST.matcher(file.text());
       if (file.isLibrary() && newest.find()) {
-        String name = file.path().substring(file.path().indexOf(SOURCES) + SOURCES.length()).replace(".java", "");
+        String name = file.path().substring(file.path().indexOf(SOURCES) + SOURCES.length()).replace(".java", "")
+          .replace("internal/", "");
         inSources.put(name, upTo(newest.group(1)));
       }
     }
