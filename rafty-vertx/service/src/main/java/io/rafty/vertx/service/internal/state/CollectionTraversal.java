@@ -205,16 +205,16 @@ public final class CollectionTraversal {
 
   /** True if a JSON value has kept all its values, in their order. */
   static boolean isExtensionOf(@Nullable Object before, @Nullable Object after) {
-    if (before instanceof JsonObject old && after instanceof JsonObject now) {
-      return now.fieldNames().stream().filter(old::containsKey).toList().equals(List.copyOf(old.fieldNames()))
-        && old.stream().allMatch(field -> isExtensionOf(field.getValue(), now.getValue(field.getKey())));
-    } else if (before instanceof JsonArray old && after instanceof JsonArray now) {
-      return old.size() == now.size()
+    return switch (before) {
+      case JsonObject old when after instanceof JsonObject now ->
+        now.fieldNames().stream().filter(old::containsKey).toList().equals(List.copyOf(old.fieldNames()))
+          && old.stream().allMatch(field -> isExtensionOf(field.getValue(), now.getValue(field.getKey())));
+      case JsonArray old when after instanceof JsonArray now -> old.size() == now.size()
         && IntStream.range(0, old.size()).allMatch(at -> isExtensionOf(old.getValue(at), now.getValue(at)));
-    } else if (before instanceof Number && after instanceof Number) {
-      return new BigDecimal(before.toString()).compareTo(new BigDecimal(after.toString())) == 0;
-    }
-    return Objects.equals(before, after);
+      case Number old when after instanceof Number now ->
+        new BigDecimal(old.toString()).compareTo(new BigDecimal(now.toString())) == 0;
+      case null, default -> Objects.equals(before, after);
+    };
   }
 
   private String field() {
