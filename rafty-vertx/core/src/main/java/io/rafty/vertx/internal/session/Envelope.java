@@ -16,9 +16,6 @@ import java.util.stream.IntStream;
  */
 public final class Envelope implements EntryPayload {
 
-  /** The length of the longest key. */
-  public static final int MAX_KEY_LENGTH = FixedLimits.MAX_KEY_CHARS;
-
   /** The most bytes that an envelope adds to its command, with the longest name of a state machine. */
   public static final int MAX_OVERHEAD = 41 + 1 + 64;
 
@@ -137,11 +134,6 @@ public final class Envelope implements EntryPayload {
     Envelope keyedUntilScoped(SessionId key, long since, long timeout, Buffer command) {
       return keyed(key, since, timeout, command).stamp(KEY_UNTIL_SCOPED);
     }
-  }
-
-  /** Whether a text can be an idempotency key. */
-  public static boolean validKey(String key) {
-    return FixedLimits.isKey(key);
   }
 
   /** Whether the bytes have the kind and the length of an envelope. Its numbers come from a client, and may be any. */

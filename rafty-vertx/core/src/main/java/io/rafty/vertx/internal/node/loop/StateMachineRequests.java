@@ -7,7 +7,7 @@ import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.internal.node.RunningHandler;
 import io.rafty.vertx.internal.node.reads.EventReadStream;
-import io.rafty.vertx.internal.session.Envelope;
+import io.rafty.vertx.internal.options.FixedLimits;
 import io.rafty.vertx.internal.spi.RejectionBeforeEncoding;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Completable;
@@ -51,9 +51,9 @@ record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, 
   }
 
   private Future<Buffer> keyed(String key, Buffer command, Function<Buffer, NodeThreadInbox.Work> work) {
-    if (!Envelope.validKey(key)) {
+    if (!FixedLimits.isKey(key)) {
       return Future.failedFuture(new IllegalArgumentException("an idempotency key must have 1 to "
-        + Envelope.MAX_KEY_LENGTH + " printable ASCII characters without spaces, not '" + key + "'"));
+        + FixedLimits.MAX_KEY_CHARS + " printable ASCII characters without spaces, not '" + key + "'"));
     }
     return inbox.requestWithCopy(RequestKind.COMMAND, name, command, work);
   }

@@ -1,7 +1,7 @@
 package io.rafty.vertx.internal.node.peers;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.internal.protocol.members.MemberManager;
+import io.rafty.vertx.internal.options.Addresses;
 import io.rafty.vertx.message.JoinResponse;
 import java.util.Optional;
 
@@ -49,7 +49,7 @@ record RestoreConflictCheck(String clusterId, String address, Stage stage, boole
           + " and let the others join it", lineage)) : Optional.empty();
     }
     boolean concerned = lineage == ClusterLineage.PREDECESSOR || lineage == ClusterLineage.SIBLING
-      || theirs.everybody().stream().anyMatch(member -> MemberManager.samePlace(member.address(), address));
+      || theirs.everybody().stream().anyMatch(member -> Addresses.same(member.address(), address));
     return led && concerned ? Optional.of(refusal(found + ", which has a leader", lineage)) : Optional.empty();
   }
 

@@ -10,6 +10,7 @@ import io.rafty.vertx.internal.health.MemberReport.Rival;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.health.conditions.HealthConditions;
 import io.rafty.vertx.internal.node.NodeContext;
+import io.rafty.vertx.internal.options.Addresses;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.protocol.members.MemberManager;
 import io.rafty.vertx.internal.protocol.raft.Beat;
@@ -103,7 +104,7 @@ final class RivalClusterDetector {
       List.copyOf(rivals.keySet()).forEach(this::ask);
       for (String address : addresses) {
         if (!isAt(own.members(), address) && !aliases.containsKey(address) && !rivals.containsKey(address)
-          && !MemberManager.samePlace(address, options.getAddress())) {
+          && !Addresses.same(address, options.getAddress())) {
           ask(address);
         }
       }
@@ -141,7 +142,7 @@ final class RivalClusterDetector {
     }
     // probe back only a server that is not probed anyway, or two servers would probe each other forever
     boolean news = MemberManager.isOfStranger(request)
-      ? restored().isPresent() && peers.stream().noneMatch(peer -> MemberManager.samePlace(peer, request.address()))
+      ? restored().isPresent() && peers.stream().noneMatch(peer -> Addresses.same(peer, request.address()))
       : on && ClusterLineage.isRestored(core.clusterId());
     if (news) {
       core.members().askForCluster(request.address(), true);
@@ -161,7 +162,7 @@ final class RivalClusterDetector {
     if (former.filter(self -> self.losesNothingTo(theirs)).isPresent()) {
       join.accept(new SecondClusterException(theirs, request.address(), true));
     } else if (on && isOnlyFounded(options, last) && !ClusterLineage.isRestored(core.clusterId())
-      && peers.stream().anyMatch(peer -> MemberManager.samePlace(peer, request.address()))) {
+      && peers.stream().anyMatch(peer -> Addresses.same(peer, request.address()))) {
       join.accept(new SecondClusterException(theirs, request.address(), false));
     } else if (conditions.all().stream().anyMatch(HealthConditionKind.FOUNDED_SECOND_CLUSTER::is)
       && core.snapshots().baseIndex() == 0 && last <= MAX_UNUSED_LOG_ENTRIES) {
@@ -224,7 +225,7 @@ final class RivalClusterDetector {
 
   private static boolean names(List<String> peers, Configuration members, String address) {
     return Stream.concat(peers.stream(), members.everybody().stream().map(Member::address))
-      .anyMatch(known -> MemberManager.samePlace(known, address));
+      .anyMatch(known -> Addresses.same(known, address));
   }
 
   private void giveWay(String why) {

@@ -8,6 +8,7 @@ import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.events.Inspection;
 import io.rafty.vertx.internal.node.peers.PeerCache;
 import io.rafty.vertx.internal.node.repair.DataFolderRepairOperations.SalvagedState;
+import io.rafty.vertx.internal.options.Addresses;
 import io.rafty.vertx.internal.protocol.members.MemberManager;
 import io.rafty.vertx.message.JoinResponse;
 import io.vertx.core.Future;
@@ -68,7 +69,7 @@ final class QuarantineApprovalRequester {
   }
 
   private void add(String address) {
-    if (!address.isEmpty() && !MemberManager.samePlace(address, options.getAddress())) {
+    if (!address.isEmpty() && !Addresses.same(address, options.getAddress())) {
       addresses.add(address);
     }
   }
@@ -94,7 +95,7 @@ final class QuarantineApprovalRequester {
     }
     add(answer.leaderAddress());
     Optional<Member> leader = theirs.member(answer.server())
-      .filter(member -> MemberManager.samePlace(member.address(), answer.leaderAddress()));
+      .filter(member -> Addresses.same(member.address(), answer.leaderAddress()));
     if (leader.isPresent() && !asking && !granted.future().isComplete()) {
       asking = true;
       context.back(inspection.ask(new Member(leader.get().id(), address, leader.get().role()), theirs.clusterId(),

@@ -8,8 +8,8 @@ import io.rafty.vertx.internal.health.PeerQuestion.QuarantineRequest;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.reads.Reads;
 import io.rafty.vertx.internal.node.snapshots.SnapshotCoordinator;
+import io.rafty.vertx.internal.options.Addresses;
 import io.rafty.vertx.internal.protocol.RaftCore;
-import io.rafty.vertx.internal.protocol.members.MemberManager;
 import io.rafty.vertx.internal.protocol.raft.DerivedProtocolTimeout;
 import io.rafty.vertx.internal.protocol.raft.Quorum;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -53,7 +53,7 @@ final class QuarantineApprover {
     // A server that has lost its hard state is identified by its address, because the cluster manager stores the
     // server's id only in the hard state.
     Optional<Member> member = request.address().isEmpty() ? members.member(request.id()) : members.everybody().stream()
-      .filter(each -> MemberManager.samePlace(each.address(), request.address())).findFirst();
+      .filter(each -> Addresses.same(each.address(), request.address())).findFirst();
     if (member.isEmpty()) {
       return QuarantineDecision.never("cluster " + core.clusterId() + " has no member "
         + (request.address().isEmpty() ? "'" + request.id() + "'" : "at " + request.address())

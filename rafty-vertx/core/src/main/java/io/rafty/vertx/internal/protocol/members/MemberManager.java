@@ -7,7 +7,6 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.health.conditions.HealthConditions;
-import io.rafty.vertx.internal.options.Addresses;
 import io.rafty.vertx.internal.protocol.members.ServerIdentityProber.Purpose;
 import io.rafty.vertx.internal.protocol.raft.ElectionTimer;
 import io.rafty.vertx.internal.protocol.raft.Leadership;
@@ -101,11 +100,6 @@ public final class MemberManager {
   /** The time in milliseconds within which any leader contacts a member that has just started. */
   public static long calledWithin(RaftOptions options) {
     return (SingleNodeBootstrap.WAIT_HEARTBEATS + options.getIdleSlowdown()) * options.getHeartbeatInterval();
-  }
-
-  /** True if both addresses are equal after normalization. Does not resolve names. */
-  public static boolean samePlace(String one, String other) {
-    return Addresses.same(one, other);
   }
 
   /** Tells the other servers that this server is now reachable. */
