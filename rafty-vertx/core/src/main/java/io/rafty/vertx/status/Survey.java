@@ -60,7 +60,7 @@ final class Survey {
     // a stopped server is known to be the one that differs, even if the majority that showed it does not respond now
     reports.forEach((id, report) -> report.fingerprint().filter(any -> !report.has(HealthConditionKind.OUTVOTED))
       .ifPresent(found -> fingerprints.put(id, found)));
-    this.comparison = ReplicaComparison.of(fingerprints, configuration);
+    this.comparison = new ReplicaComparison(fingerprints, configuration);
     this.diverged = comparison.diverged();
     reports.forEach((id, report) -> report.conditions(HealthConditionKind.OUTVOTED).map(ReportedCondition::subject)
       .filter(index -> index.matches("\\d{1,18}")).findFirst()

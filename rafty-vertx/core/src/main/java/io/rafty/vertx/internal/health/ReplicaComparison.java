@@ -26,7 +26,8 @@ public final class ReplicaComparison {
    */
   private final NavigableMap<String, Map<String, Long>> differences = new TreeMap<>();
 
-  private ReplicaComparison(Map<String, StateFingerprint> fingerprints, Configuration configuration) {
+  /** Compares the fingerprints of members, by their ids. */
+  public ReplicaComparison(Map<String, StateFingerprint> fingerprints, Configuration configuration) {
     this.fingerprints = new TreeMap<>(fingerprints);
     this.fingerprints.keySet().removeIf(id -> configuration.member(id).isEmpty());
     this.configuration = configuration;
@@ -35,11 +36,6 @@ public final class ReplicaComparison {
         differences.computeIfAbsent(id, first -> new TreeMap<>()).put(other, index);
         differences.computeIfAbsent(other, first -> new TreeMap<>()).put(id, index);
       })));
-  }
-
-  /** Compares the fingerprints of members, by their ids. */
-  public static ReplicaComparison of(Map<String, StateFingerprint> fingerprints, Configuration configuration) {
-    return new ReplicaComparison(fingerprints, configuration);
   }
 
   /** The servers that differ, each with the first entry after which this is known. */

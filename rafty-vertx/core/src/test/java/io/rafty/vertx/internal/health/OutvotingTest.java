@@ -74,7 +74,7 @@ class OutvotingTest {
   }
 
   private static ReplicaComparison compare(List<Replica> replicas, Configuration members) {
-    return ReplicaComparison.of(replicas.stream().filter(each -> each.role != MemberRole.WITNESS)
+    return new ReplicaComparison(replicas.stream().filter(each -> each.role != MemberRole.WITNESS)
       .collect(Collectors.toMap(Replica::id, Replica::fingerprint)), members);
   }
 
@@ -152,7 +152,7 @@ class OutvotingTest {
     CommandOutcomeChecksum upgraded = new CommandOutcomeChecksum();
     upgraded.result(1, 7);
     for (CommandOutcomeChecksum third : List.of(old, upgraded)) {
-      ReplicaComparison comparison = ReplicaComparison.of(Map.of("s0", old.fingerprint(1, Map.of()),
+      ReplicaComparison comparison = new ReplicaComparison(Map.of("s0", old.fingerprint(1, Map.of()),
         "s1", upgraded.fingerprint(1, Map.of()), "s2", third.fingerprint(1, Map.of())), members(voters(0, 0, 0)));
       assertTrue(comparison.outvotedAt("s0", any -> true).isEmpty());
       assertTrue(comparison.outvotedAt("s1", any -> true).isEmpty());

@@ -526,7 +526,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
 
   @Override
   public Future<Backup> backup() {
-    return snapshot().map(BackupStream::of);
+    return snapshot().map(BackupStream::new);
   }
 
   @Override

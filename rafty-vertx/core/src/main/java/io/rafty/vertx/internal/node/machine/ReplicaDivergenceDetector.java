@@ -135,7 +135,7 @@ final class ReplicaDivergenceDetector {
     others.remove(self);
     Map<String, StateFingerprint> all = new HashMap<>(others);
     mine.ifPresent(present -> all.put(self, present));
-    ReplicaComparison comparison = ReplicaComparison.of(all, core.state().configuration());
+    ReplicaComparison comparison = new ReplicaComparison(all, core.state().configuration());
     Map<String, Long> diverged = comparison.diverged();
     outvoted = diverged.keySet().stream().filter(id -> comparison.outvotedAt(id, counts).isPresent()).toList();
     if (outvoted.contains(self) && isServing()) {

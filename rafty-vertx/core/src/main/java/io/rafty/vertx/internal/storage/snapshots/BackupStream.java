@@ -20,15 +20,11 @@ public final class BackupStream implements Backup {
   private boolean begun;
   private boolean ended;
 
-  private BackupStream(SnapshotStore.Reader reader) {
+  /** Creates the backup of the snapshot that {@code reader} reads. Closing the backup closes the reader. */
+  public BackupStream(SnapshotStore.Reader reader) {
     this.reader = reader;
     this.layout = SnapshotFile.of(reader.meta());
     this.length = reader.size();
-  }
-
-  /** Creates the backup of the snapshot that {@code reader} reads. Closing the backup closes the reader. */
-  public static Backup of(SnapshotStore.Reader reader) {
-    return new BackupStream(reader);
   }
 
   @Override
