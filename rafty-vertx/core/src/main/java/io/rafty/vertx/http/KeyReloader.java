@@ -83,7 +83,7 @@ final class KeyReloader {
       }
       certificates.repeat(status -> reportExpiry(node, status));
       if (!failure.isEmpty()) {
-        node.keysFailing(failure);
+        node.tell(HealthConditionKind.KEYS_FAILING, "", failure);
       }
       node.ended().onComplete(end -> nodes.remove(node));
     }
@@ -109,7 +109,7 @@ final class KeyReloader {
       .compose(changed -> changed ? watchCertificates().map(true) : Future.succeededFuture(false)).onComplete(end -> {
         String why = end.failed() ? String.valueOf(end.cause().getMessage()) : "";
         failure = why;
-        nodes.forEach(node -> node.keysFailing(why));
+        nodes.forEach(node -> node.tell(HealthConditionKind.KEYS_FAILING, "", why));
       });
   }
 

@@ -68,15 +68,12 @@ final class RegistryMessages {
   }
 
   private static JsonArray write(List<GroupRegistryEntry> entries) {
-    return new JsonArray(entries.stream().filter(RegistryMessages::isShared).map(GroupRegistryEntry::toJson).toList());
+    return new JsonArray(entries.stream().filter(entry -> entry.kind().isShared()).map(GroupRegistryEntry::toJson)
+      .toList());
   }
 
   private static List<GroupRegistryEntry> read(JsonArray json) {
-    return json.stream().map(each -> GroupRegistryEntry.of((JsonArray) each)).filter(RegistryMessages::isShared)
+    return json.stream().map(each -> GroupRegistryEntry.of((JsonArray) each)).filter(entry -> entry.kind().isShared())
       .toList();
-  }
-
-  private static boolean isShared(GroupRegistryEntry entry) {
-    return entry.kind().isShared();
   }
 }

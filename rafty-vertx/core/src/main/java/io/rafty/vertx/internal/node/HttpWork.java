@@ -34,12 +34,12 @@ public enum HttpWork {
       task.run();
       return;
     }
-    VertxEnv env = new VertxEnv(context.owner());
+    Env env = Env.of(context.owner());
     Map<HttpWork, BulkTasks> busy = env.sharedOnEventLoop(Queues.class, Queues::new).busy;
     BulkTasks queue = busy.computeIfAbsent(this, idle -> new BulkTasks(env));
     queue.run(() -> {
       queue.spend(0, bytes);
-      env.dispatch(task);
+      env.runWithContext(task);
       queue.spend(1, 0);
       if (queue.isIdle()) {
         busy.remove(this, queue);

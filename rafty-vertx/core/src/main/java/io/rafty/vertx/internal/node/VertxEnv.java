@@ -115,13 +115,9 @@ final class VertxEnv implements Env {
   }
 
   /** Runs a task on the context at once, which must be on its thread. The context reports what the task throws. */
-  void dispatch(Runnable task) {
-    context.dispatch(task);
-  }
-
   @Override
   public void runWithContext(Runnable task) {
-    dispatch(task);
+    context.dispatch(task);
   }
 
   @Override

@@ -363,11 +363,6 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
       .map(applied -> context.machine().time()));
   }
 
-  /** Reports why files with keys and secrets cannot be used; empty once they can. May be called from any thread. */
-  public void keysFailing(String why) {
-    tell(HealthConditionKind.KEYS_FAILING, "", why);
-  }
-
   /** Reports the Unix time at which the server's certificate ends, and a warning or an empty text. From any thread. */
   public void certificate(long expiry, boolean expired, String warning) {
     context.later(() -> reporter.certificateExpires(expiry));

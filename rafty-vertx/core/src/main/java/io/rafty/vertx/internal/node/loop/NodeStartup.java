@@ -65,27 +65,22 @@ final class NodeStartup {
   /** Runs the first start of a node. */
   Future<InitialState> first() {
     report("reading its log");
-    return watched(open()
+    return reportIfOverdue(open()
       .recover(cause -> repair.quarantineOrFail(cause, hasState, this::discover).compose(quarantined -> open())));
   }
 
   /** Restarts a node whose previous run has ended with that failure. */
   Future<InitialState> after(Throwable failure) {
     report(REPAIRING);
-    return watched(repair.quarantineOrFail(failure, true, this::discover).compose(quarantined -> open()));
+    return reportIfOverdue(repair.quarantineOrFail(failure, true, this::discover).compose(quarantined -> open()));
   }
 
   /** Restarts a node whose previous run has obtained the permit to quarantine its data. */
   Future<InitialState> with(ApprovedRepair permit) {
     report(REPAIRING);
-    return watched(repair.quarantine(permit, this::discover).compose(quarantined -> open())
+    return reportIfOverdue(repair.quarantine(permit, this::discover).compose(quarantined -> open())
       .recover(cause -> Future.failedFuture(new NodeFailedException("this server could not be repaired, and must be"
         + " restarted: " + cause.getMessage(), cause))));
-  }
-
-  private Future<InitialState> watched(Future<InitialState> steps) {
-    reportIfOverdue(steps);
-    return steps;
   }
 
   private Future<InitialState> open() {
@@ -106,12 +101,12 @@ final class NodeStartup {
     conditions.set(HealthConditionKind.STARTING, phase);
   }
 
-  private void reportIfOverdue(Future<?> steps) {
+  private Future<InitialState> reportIfOverdue(Future<InitialState> steps) {
     Env.Timer timer = context.after(context.options().getMaxElectionTimeout(), () -> {
       conditions.set(HealthConditionKind.CALL_OVERDUE, context.overdue(context.now()));
       reportIfOverdue(steps);
     });
-    steps.onComplete(over -> {
+    return steps.onComplete(over -> {
       timer.cancel();
       conditions.clear(HealthConditionKind.CALL_OVERDUE, "");
     });

@@ -169,7 +169,7 @@ class HealthConditionKindTest {
   @Tag("full")
   void aConditionOfAllServersFailsNoProbe() {
     start();
-    nodes.forEach(node -> ((LocalNode) node).keysFailing("the secret is too short"));
+    nodes.forEach(node -> ((LocalNode) node).tell(HealthConditionKind.KEYS_FAILING, "", "the secret is too short"));
     until(() -> nodes.stream().allMatch(node -> node.conditions().stream()
       .anyMatch(HealthConditionKind.KEYS_FAILING::is)));
     Program status = Program.run("status", "--servers", HOST + ":" + port).ends(ExitCode.DEGRADED);
