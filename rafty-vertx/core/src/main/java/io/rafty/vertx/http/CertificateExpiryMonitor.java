@@ -16,7 +16,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
@@ -31,7 +30,6 @@ final class CertificateExpiryMonitor {
   private static final int WARNING_LIFETIME_DIVISOR = 4;
   /** Timers do not follow the wall clock when it is set, or when the machine is suspended. */
   private static final long MAX_CHECK_INTERVAL_MILLIS = Duration.ofMinutes(1).toMillis();
-  private static final List<String> KEY_TYPES = List.of("EC", "RSA", "EdDSA");
 
   /** The validity period of the server's own certificate, or of a CA certificate, in epoch milliseconds. */
   record Dates(String name, boolean own, long from, long until) {
@@ -124,15 +122,9 @@ final class CertificateExpiryMonitor {
       .flatMap(manager -> manager instanceof X509TrustManager known ? Stream.of(known.getAcceptedIssuers())
         : Stream.empty()).toList();
     return Stream.ofNullable(tls.getKeyCertOptions().getKeyManagerFactory(vertx))
-      .flatMap(factory -> Stream.of(factory.getKeyManagers()))
-      .flatMap(manager -> manager instanceof X509KeyManager known ? chains(known) : Stream.empty())
+      .flatMap(OwnCertificateCheck::chains)
       .map(shown -> upToAuthority(shown, trusted)).max(Comparator.comparingLong(CertificateExpiryMonitor::end))
       .orElse(List.of());
-  }
-
-  private static Stream<X509Certificate[]> chains(X509KeyManager keys) {
-    return KEY_TYPES.stream().flatMap(type -> Stream.ofNullable(keys.getServerAliases(type, null)))
-      .flatMap(Stream::of).map(keys::getCertificateChain);
   }
 
   /** Ignores CAs outside the chain: during a CA rotation, the old CA may well expire. */

@@ -42,9 +42,9 @@ final class OwnCertificateCheck {
     return objections.isEmpty() || objections.contains(Optional.<String>empty()) ? Optional.empty() : objections.get(0);
   }
 
-  private static Stream<X509Certificate[]> chains(KeyManagerFactory own) {
+  static Stream<X509Certificate[]> chains(KeyManagerFactory own) {
     return Stream.of(own.getKeyManagers()).filter(X509KeyManager.class::isInstance).map(X509KeyManager.class::cast)
-      .flatMap(known -> KeyCheck.SIGNATURES.keySet().stream()
+      .flatMap(known -> KeyCheck.SIGNATURES.keySet().stream().sorted()
         .flatMap(type -> Stream.ofNullable(known.getServerAliases(type, null))).flatMap(Stream::of)
         .map(known::getCertificateChain));
   }
