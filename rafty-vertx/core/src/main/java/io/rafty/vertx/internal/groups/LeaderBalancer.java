@@ -1,6 +1,5 @@
 package io.rafty.vertx.internal.groups;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -79,22 +78,21 @@ final class LeaderBalancer {
     if (surplus < 2) {
       return List.of();
     }
-    List<String> groups = new ArrayList<>();
-    led.entrySet().stream()
+    List<String> groups = led.entrySet().stream()
       .filter(each -> now - each.getValue().since() >= MIN_TENURE_TIMEOUTS * timeout
         && !moving.containsKey(each.getKey())
         && now >= offersOf(each.getKey(), server).next() && canLead.test(each.getKey()))
       .sorted(Comparator.comparingInt((Map.Entry<String, LeaderTenure> each) -> offersOf(each.getKey(), server).count())
         .thenComparingLong(each -> each.getValue().since()).thenComparing(Map.Entry::getKey))
       .limit(Math.max(1, Math.min(MAX_MOVES_PER_ROUND, surplus / Math.max(2, servers))))
-      .forEach(each -> groups.add(each.getKey()));
+      .map(Map.Entry::getKey).toList();
     for (String group : groups) {
       int count = offersOf(group, server).count();
       offers.put(new Move(group, server),
         new Offers(count + 1, now + ((FIRST_BACKOFF_TIMEOUTS * timeout) << Math.min(count, MAX_BACKOFF_DOUBLINGS))));
       moving.put(group, now);
     }
-    return List.copyOf(groups);
+    return groups;
   }
 
   private Offers offersOf(String group, String server) {

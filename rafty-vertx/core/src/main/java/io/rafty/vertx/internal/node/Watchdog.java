@@ -17,11 +17,8 @@ final class Watchdog {
   }
 
   private static ScheduledThreadPoolExecutor newExecutor() {
-    ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, work -> {
-      Thread thread = new Thread(work, "rafty-watchdog");
-      thread.setDaemon(true);
-      return thread;
-    });
+    ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1,
+      Thread.ofPlatform().name("rafty-watchdog").daemon().factory());
     executor.setRemoveOnCancelPolicy(true);
     executor.setKeepAliveTime(2, TimeUnit.SECONDS);
     executor.allowCoreThreadTimeOut(true);

@@ -62,11 +62,8 @@ public final class OptionTable {
   }
 
   public List<String> texts(String name, List<String> value) {
-    List<String> texts = new ArrayList<>();
-    for (Object text : (JsonArray) row(name, OptionKind.TEXTS, new JsonArray(new ArrayList<>(value)))) {
-      texts.add((String) text);
-    }
-    return List.copyOf(texts);
+    JsonArray texts = (JsonArray) row(name, OptionKind.TEXTS, new JsonArray(new ArrayList<>(value)));
+    return List.copyOf(texts.stream().map(String.class::cast).toList());
   }
 
   /** Adds a row for an option whose value is the name of one of the constants in {@code all}. */

@@ -46,8 +46,6 @@ public final class NameLookup {
   /** The name servers have confirmed that none of the candidate names has an address. */
   static final class Gone extends UnknownHostException {
 
-    private static final long serialVersionUID = 1;
-
     Gone(String message) {
       super(message);
     }
@@ -305,10 +303,7 @@ public final class NameLookup {
   }
 
   private static Executor threads(int most, BlockingQueue<Runnable> queue) {
-    return new ThreadPoolExecutor(0, most, 1, TimeUnit.SECONDS, queue, work -> {
-      Thread thread = new Thread(work, "rafty-names");
-      thread.setDaemon(true);
-      return thread;
-    });
+    return new ThreadPoolExecutor(0, most, 1, TimeUnit.SECONDS, queue,
+      Thread.ofPlatform().name("rafty-names").daemon().factory());
   }
 }
