@@ -3,7 +3,6 @@ package io.rafty.vertx.internal.transport.link;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.internal.transport.exchange.ClientExchange;
 import io.rafty.vertx.internal.transport.exchange.RaftCall;
-import io.rafty.vertx.internal.transport.wire.WireVersion;
 import io.rafty.vertx.message.CommandRequest;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -28,8 +27,6 @@ public final class BufferingProxyFallback {
     HELD_BACK
   }
 
-  /** A batch cannot negotiate its version. Every server supports this one, which has a checksum. */
-  private static final int VERSION = WireVersion.CHECKSUMS;
 
   private static final int STATUS_TOO_LARGE = 413;
 
@@ -128,7 +125,7 @@ public final class BufferingProxyFallback {
 
   /** Sends an empty batch, and runs the action if it is answered. */
   private void probe(Runnable answered) {
-    connect(exchangeFactory.batch(VERSION, new ClientExchange.Owner() {
+    connect(exchangeFactory.batch(new ClientExchange.Owner() {
       @Override
       public void ended(ClientExchange probe, String why) {
         if (why.isEmpty()) {
@@ -187,7 +184,7 @@ public final class BufferingProxyFallback {
 
     private void flush() {
       while (!waiting.isEmpty() && open.size() < MAX_OPEN_BATCHES) {
-        ClientExchange batch = exchangeFactory.batch(VERSION, this);
+        ClientExchange batch = exchangeFactory.batch(this);
         do {
           batch.send(waiting.remove());
         } while (!waiting.isEmpty() && batch.unwritten() + waiting.element().weight() <= MAX_BATCH_BYTES);

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.internal.transport.exchange.ClientExchange;
 import io.rafty.vertx.internal.transport.wire.Frames;
+import io.rafty.vertx.internal.transport.wire.WireVersion;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
@@ -28,8 +29,9 @@ public record HttpExchangeFactory(Context context, HttpClient client, String add
     return ClientExchange.stream(context, post("/exchange"), limits.wire().message(), limits.wire().answer(), owner);
   }
 
-  ClientExchange batch(int version, ClientExchange.Owner owner) {
-    return ClientExchange.batch(context, post("/batch"), limits.wire(), version, owner);
+  /** A batch cannot negotiate its version. Every server supports this one, which has a checksum. */
+  ClientExchange batch(ClientExchange.Owner owner) {
+    return ClientExchange.batch(context, post("/batch"), limits.wire(), WireVersion.CHECKSUMS, owner);
   }
 
   /** True if the server's host name no longer resolves to the address of this open exchange. */
