@@ -114,7 +114,7 @@ final class VertxEnv implements Env {
     return type.cast(context.get(type));
   }
 
-  /** Runs a task on the context at once, which must be on its thread. The context reports what the task throws. */
+  /** The context reports what the task throws. */
   @Override
   public void runWithContext(Runnable task) {
     context.dispatch(task);

@@ -27,7 +27,6 @@ public final class BufferingProxyFallback {
     HELD_BACK
   }
 
-
   private static final int STATUS_TOO_LARGE = 413;
 
   /** While batches are in use, a stream is retried after this many connect timeouts. */
