@@ -6,14 +6,10 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.vertx.core.buffer.Buffer;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -109,10 +105,10 @@ public final class Json {
   static @Nullable Object decode(Buffer bytes, Reading reading) {
     byte[] document = bytes.getBytes();
     try {
-      return ReusedParser.accepts(document) ? PARSER.read(document, reading) : read(List.of(document), reading);
+      return ReusedParser.accepts(document) ? PARSER.read(document, reading) : read(document, reading);
     } catch (IOException notJson) {
       // parse again with a new parser, so that the error message has the right position
-      return read(List.of(document), reading);
+      return read(document, reading);
     }
   }
 
@@ -182,11 +178,9 @@ public final class Json {
     return serializer.read(in, rules);
   }
 
-  /** Reads a document that is split into chunks. Throws if anything is left after {@code reading} has returned. */
-  public static @Nullable Object read(List<byte[]> chunks, Reading reading) {
-    return read(() -> chunks.size() == 1 ? parser(FACTORY, chunks.get(0)) : FACTORY.createParser(
-      new SequenceInputStream(Collections.enumeration(chunks.stream().map(ByteArrayInputStream::new).toList()))),
-      reading);
+  /** Reads a document with a new parser. Throws if anything is left after {@code reading} has returned. */
+  private static @Nullable Object read(byte[] document, Reading reading) {
+    return read(() -> parser(FACTORY, document), reading);
   }
 
   /**
@@ -210,7 +204,7 @@ public final class Json {
     return document.length > 0 && document[0] > 0;
   }
 
-  /** As {@link #read(List, Reading)}, for a document of any depth. */
+  /** Reads a document of any depth. Throws if anything is left after {@code reading} has returned. */
   public static @Nullable Object read(InputStream bytes, Reading reading) {
     return read(() -> DEEP.createParser(bytes), reading);
   }
