@@ -72,7 +72,7 @@ final class RouteSerializers {
     }
     // the type arguments of a generic record are erased, so its generic fields are written by their runtime classes
     return responses.computeIfAbsent(RuntimeTypeSerializer.declaredClass(value), type -> {
-      TypeSerializers serializers = new TypeSerializers(declared, CellSerializer.EXTENSION.withUndeclared(anyResponse));
+      TypeSerializers serializers = declared.newSerializers().withUndeclared(anyResponse);
       TypeSerializer response = serializers.ofResponse(withCodec(type));
       warnings.addAll(serializers.warnings());
       return response;

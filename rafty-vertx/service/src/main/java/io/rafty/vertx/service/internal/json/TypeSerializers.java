@@ -41,27 +41,6 @@ public final class TypeSerializers {
     /** Returns a special serializer for a generic type in the named field, or empty to use the standard serializer. */
     Optional<TypeSerializer> serializerOf(ParameterizedType type, String field, TypeSerializers serializers);
 
-    /** The serializer for {@code Object} and for a type variable; empty to reject them. */
-    default Optional<TypeSerializer> undeclared() {
-      return Optional.empty();
-    }
-
-    /** Returns an extension with the same {@link #serializerOf}, and a serializer for {@link #undeclared} types. */
-    default Extension withUndeclared(TypeSerializer serializer) {
-      return new Extension() {
-        @Override
-        public Optional<TypeSerializer> serializerOf(ParameterizedType type, String field,
-          TypeSerializers serializers) {
-          return Extension.this.serializerOf(type, field, serializers);
-        }
-
-        @Override
-        public Optional<TypeSerializer> undeclared() {
-          return Optional.of(serializer);
-        }
-      };
-    }
-
     /** Called for a class whose fields can be assigned. Throws an {@link IllegalArgumentException} to reject it. */
     default void checkMutable(Class<?> type, String field) {
     }
@@ -93,6 +72,7 @@ public final class TypeSerializers {
   private final Set<String> warnings = new LinkedHashSet<>();
   /** Checks that need complete serializers, and so are deferred until the outermost type has been examined. */
   private final List<Runnable> pendingChecks = new ArrayList<>();
+  private Optional<TypeSerializer> undeclared = Optional.empty();
   private int openTypes;
   private int newest;
   /** The field whose type is being examined. */
@@ -105,6 +85,12 @@ public final class TypeSerializers {
     this.settings = settings;
     this.extension = extension;
     this.jackson = new JacksonAnnotations(warnings::add);
+  }
+
+  /** Sets the serializer for {@code Object} and for type variables, which are rejected without one. */
+  public TypeSerializers withUndeclared(TypeSerializer serializer) {
+    undeclared = Optional.of(serializer);
+    return this;
   }
 
   /** Returns the serializer of one of the library's own classes. Version annotations and codecs are not considered. */
@@ -210,7 +196,7 @@ public final class TypeSerializers {
     Class<?> raw = Generics.raw(type);
     Optional<TypeSerializer> simple = Optional.ofNullable(known.get(type)).or(() -> ScalarSerializer.of(raw))
       .or(() -> VertxJsonSerializer.of(raw))
-      .or(() -> raw == Object.class ? extension.undeclared() : Optional.empty())
+      .or(() -> raw == Object.class ? undeclared : Optional.empty())
       .or(() -> settings.textForm(raw).map(form -> ScalarSerializer.custom(raw, form.format(), form.parser())));
     if (simple.isPresent()) {
       return simple.get();
