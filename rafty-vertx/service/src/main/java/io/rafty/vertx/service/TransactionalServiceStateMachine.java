@@ -103,11 +103,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
     this.schemaCheck = new SchemaCheck(service);
     metadata.unused(true);
     this.schemaStatus = schemaCheck.compare(metadata, Set.of());
-    this.pendingWork = new PendingWorkCheck(service, metadata, consumers);
-    StateStore store = service.newStore();
-    this.uncommitted = new UncommittedState(store, metadata, service.keptBytes());
-    this.evaluator = new LeaderCommandExecutor<>(service, store, metadata, consumers, migrations, handlers, reads,
-      uncommitted);
+    replaceState(service.newStore(), metadata);
   }
 
   private void replaceState(StateStore store, ServiceMetadata nextMetadata) {

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 public final class ChangedContent {
 
   private static final TypeSerializer.Rules RULES = TypeSerializer.Rules.LENIENT;
-  /** Writes collections without their ids, so that two collections with the same elements count as the same. */
-  private static final NestedCollectionWriter WITHOUT_IDS =
-    (out, serializer, value, rules) -> serializer.writeContent(out, StoredCollection.NO_ID, value, rules);
 
   /** A place in the state: one entry of a map or set, or a whole collection if the key is null. */
   private record Place(StoredCollection collection, @Nullable Object key) {
@@ -51,7 +48,7 @@ public final class ChangedContent {
     Object key = place.key;
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     return store.transfer().directly(() -> {
-      store.write(WITHOUT_IDS, bytes, out -> {
+      store.write(NestedCollectionWriter.WITHOUT_IDS, bytes, out -> {
         if (key == null) {
           serializer.writeContent(out, StoredCollection.NO_ID, serializer.view(place.collection), RULES);
         } else if (place.collection instanceof StoredMap map && map.entries().containsKey(key)) {

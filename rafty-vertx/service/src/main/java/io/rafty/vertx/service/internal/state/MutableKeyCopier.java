@@ -14,9 +14,6 @@ import java.util.Objects;
  */
 final class MutableKeyCopier {
 
-  private static final NestedCollectionWriter WITHOUT_IDS =
-    (out, serializer, value, rules) -> serializer.writeContent(out, StoredCollection.NO_ID, value, rules);
-
   private record Added(StateCollectionSerializer set, Object original, Buffer json) {
   }
 
@@ -63,7 +60,8 @@ final class MutableKeyCopier {
 
   Buffer json(StateCollectionSerializer serializer, Object key) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    store.write(WITHOUT_IDS, bytes, out -> serializer.key().write(out, key, TypeSerializer.Rules.LENIENT));
+    store.write(NestedCollectionWriter.WITHOUT_IDS, bytes,
+      out -> serializer.key().write(out, key, TypeSerializer.Rules.LENIENT));
     return Buffer.buffer(bytes.toByteArray());
   }
 }

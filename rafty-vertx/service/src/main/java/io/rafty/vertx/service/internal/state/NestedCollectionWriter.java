@@ -9,6 +9,9 @@ interface NestedCollectionWriter {
 
   /** Plain JSON, in which collections have no ids. */
   NestedCollectionWriter PLAIN = (out, serializer, value, rules) -> serializer.writePlain(out, value, rules);
+  /** Writes collections without their ids, so that two collections with the same elements count as the same. */
+  NestedCollectionWriter WITHOUT_IDS =
+    (out, serializer, value, rules) -> serializer.writeContent(out, StoredCollection.NO_ID, value, rules);
 
   void write(JsonGenerator out, StateCollectionSerializer serializer, Object value, TypeSerializer.Rules rules)
     throws IOException;
