@@ -211,10 +211,11 @@ final class LeaderCommandExecutor<S, E> {
     } else if (timer != null && needsOtherCode(thrown)) {
       return retryLater(timer, new RetryLater(OverloadCause.UPGRADE, String.valueOf(thrown.getMessage())));
     } else if (timer == null && thrown instanceof UnknownJsonNameException) {
-      return refuseEarly(new CommandFailedException(Service.UNKNOWN_COMMAND, String.valueOf(thrown.getMessage())));
+      return CommandHandlerOutcome.refusedEarly(
+        new CommandFailedException(Service.UNKNOWN_COMMAND, String.valueOf(thrown.getMessage())));
     } else if (timer == null && thrown instanceof CommandFailedException own
       && own.code().equals(Service.UNKNOWN_COMMAND)) {
-      return refuseEarly(own);
+      return CommandHandlerOutcome.refusedEarly(own);
     }
     // a handler gets HANDLER_FAILED from a query that it has called, which is no decision to end the timer
     if (thrown instanceof CommandFailedException refusal
@@ -232,13 +233,6 @@ final class LeaderCommandExecutor<S, E> {
       .map(unreached -> handler + " " + unreached.getMessage());
     why.ifPresent(missingGuards::add);
     return why;
-  }
-
-  /**
-   * Keeps a refusal out of the log. The command may succeed after the upgrade, so its idempotency key must stay unused.
-   */
-  private static CommandHandlerOutcome refuseEarly(CommandFailedException refusal) {
-    return CommandHandlerOutcome.refusedEarly(refusal);
   }
 
   /**

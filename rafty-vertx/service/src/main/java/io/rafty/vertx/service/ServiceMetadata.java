@@ -429,7 +429,7 @@ final class ServiceMetadata {
       countInBacklog(number, after < before ? 1 : -1);
     }
     if (after > before) {
-      dropOldEvents(keptBytes);
+      dropOldEvents(keptBytes, Long.MAX_VALUE);
     }
   }
 
@@ -479,10 +479,6 @@ final class ServiceMetadata {
     if (!positions.consumers().isEmpty()) {
       countInBacklog(lastChange, 1);
     }
-    dropOldEvents(keptBytes);
-  }
-
-  private void dropOldEvents(long keptBytes) {
     dropOldEvents(keptBytes, Long.MAX_VALUE);
   }
 

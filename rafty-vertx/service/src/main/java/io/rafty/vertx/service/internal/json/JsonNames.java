@@ -21,10 +21,6 @@ import org.jspecify.annotations.Nullable;
 record JsonNames(String stored, String http, List<String> aliases, boolean hidden, boolean readOnly,
                  IgnoredProperties within) {
 
-  JsonNames(String stored, String http, List<String> aliases, boolean hidden, boolean readOnly) {
-    this(stored, http, aliases, hidden, readOnly, IgnoredProperties.NONE);
-  }
-
   String in(TypeSerializer.Rules rules) {
     return rules.view() == TypeSerializer.View.HTTP ? http : stored;
   }

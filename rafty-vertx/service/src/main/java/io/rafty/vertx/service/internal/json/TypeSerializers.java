@@ -142,7 +142,7 @@ public final class TypeSerializers {
   PolymorphicSerializer.Kind kind(Type type) {
     Class<?> raw = Generics.raw(type);
     JsonNames names = new JsonNames(settings.storedName(raw).orElse(raw.getSimpleName()), raw.getSimpleName(),
-      List.of(), false, false);
+      List.of(), false, false, IgnoredProperties.NONE);
     return new PolymorphicSerializer.Kind(raw, names, of(type), since(raw));
   }
 

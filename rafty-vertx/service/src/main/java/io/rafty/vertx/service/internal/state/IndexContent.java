@@ -292,7 +292,7 @@ final class IndexContent {
 
   IndexFailedException failure(Object primary, boolean stored) {
     Throwable cause = Objects.requireNonNull(failed.get(primary));
-    return new IndexFailedException("the index '" + definition.name() + "' fails for the entry " + shown(primary)
+    return new IndexFailedException("the index '" + definition.name() + "' fails for the entry " + map.shown(primary)
       + " of " + map.serializer.field() + ", because " + (cause instanceof UnstorableException ? cause.getMessage()
       : "its function or the comparison of its key throws " + cause.getClass().getName())
       + (!stored ? "" : cause instanceof UnreadableValueException
@@ -303,7 +303,7 @@ final class IndexContent {
   /** If the index is suspended, says where the statement limit has stopped the function, and what to do. */
   Optional<IndexFailedException> suspension() {
     return Optional.ofNullable(isSuspended() ? stop : null).map(last -> new IndexFailedException("the function of the"
-      + " index '" + definition.name() + "' was stopped at the entry " + shown(last.primary) + " of "
+      + " index '" + definition.name() + "' was stopped at the entry " + map.shown(last.primary) + " of "
       + map.serializer.field() + ", because it took too long. Deploy code without an endless loop in that function, or"
       + " without that index. This server tries again after " + SUSPENSION_MINUTES + " minutes, or when that entry is"
       + " removed", last.error, true));
@@ -326,12 +326,8 @@ final class IndexContent {
 
   IndexFailedException duplicate(Object key) {
     return new IndexFailedException("the unique index '" + definition.name() + "' has the same key for the entries "
-      + unmarked(tree.entriesWith(key)).limit(2).map(this::shown).collect(Collectors.joining(" and ")) + " of "
+      + unmarked(tree.entriesWith(key)).limit(2).map(map::shown).collect(Collectors.joining(" and ")) + " of "
       + map.serializer.field() + ", which were stored without that index. Change or remove all but one of them", null,
         true);
-  }
-
-  private String shown(Object primary) {
-    return map.shown(primary);
   }
 }
