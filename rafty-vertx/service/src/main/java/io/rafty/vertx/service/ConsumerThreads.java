@@ -57,21 +57,17 @@ final class ConsumerThreads {
   private final ThreadPermits allPermits;
   private final Map<List<String>, ThreadPermits> permitsByName = new ConcurrentHashMap<>();
   private final AtomicInteger abandoned = new AtomicInteger();
-  private final AtomicInteger created = new AtomicInteger();
-  /** The pool itself is unbounded, because the permits limit the number of threads. */
+  /**
+   * The pool itself is unbounded, because the permits limit the number of threads. They are daemon threads, because an
+   * abandoned thread must not keep the process alive.
+   */
   private final Executor pool = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_MILLIS, TimeUnit.MILLISECONDS,
-    new SynchronousQueue<>(), this::newThread);
+    new SynchronousQueue<>(),
+    Thread.ofPlatform().name("rafty-consumer-", 1).daemon().inheritInheritableThreadLocals(false).factory());
 
   ConsumerThreads(Limits limits) {
     this.limits = limits;
     this.allPermits = new ThreadPermits(limits.threads);
-  }
-
-  /** Creates a daemon thread, because an abandoned thread must not keep the process alive. */
-  private Thread newThread(Runnable work) {
-    Thread thread = new Thread(null, work, "rafty-consumer-" + created.incrementAndGet(), 0, false);
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Creates the caller for one consumer on one node. */

@@ -53,15 +53,13 @@ final class StreamingSnapshotParser extends InputStream {
     }
     Promise<Object> result = Promise.promise();
     StreamingSnapshotParser stream = new StreamingSnapshotParser(context, chunks);
-    Thread thread = new Thread(null, () -> {
+    Thread.ofPlatform().name("rafty-service-restore").stackSize(STACK_BYTES).daemon().start(() -> {
       Future<Object> read =
         ExceptionSafeCalls.call(() -> Future.succeededFuture(Objects.requireNonNull(Json.read(stream, reading))));
       // report the chunk source's original failure, because the node recognizes damage by its type
       Future<Object> outcome = stream.failure.<Future<Object>>map(Future::failedFuture).orElse(read);
       ExceptionSafeCalls.run(() -> context.runOnContext(now -> result.handle(outcome)));
-    }, "rafty-service-restore", STACK_BYTES);
-    thread.setDaemon(true);
-    thread.start();
+    });
     return result.future();
   }
 

@@ -17,8 +17,7 @@ public final class NodeEvents {
 
   public NodeEvents(String threadName) {
     this.executor = Executors.newSingleThreadExecutor(task -> {
-      Thread made = new Thread(task, threadName);
-      made.setDaemon(true);
+      Thread made = Thread.ofPlatform().name(threadName).daemon().unstarted(task);
       thread = Optional.of(made);
       return made;
     });

@@ -97,15 +97,13 @@ public record Server(boolean tls, PeerAddress address, Consumer<HttpURLConnectio
    */
   private CompletableFuture<Reply> within(Duration timeout, AtomicBoolean sent, Callable<Reply> request) {
     CompletableFuture<Reply> reply = new CompletableFuture<>();
-    Thread thread = new Thread(() -> {
+    Thread.ofPlatform().name("request to " + this).daemon().start(() -> {
       try {
         reply.complete(request.call());
       } catch (Exception e) {
         reply.completeExceptionally(e);
       }
-    }, "request to " + this);
-    thread.setDaemon(true);
-    thread.start();
+    });
     return reply.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
       .exceptionally(failure -> new Reply.Silence(this, failure, sent.getAndSet(true)));
   }

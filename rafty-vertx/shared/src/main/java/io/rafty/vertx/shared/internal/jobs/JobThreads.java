@@ -15,8 +15,7 @@ public interface JobThreads {
   static JobThreads ofCaller() {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     return (name, work) -> {
-      Thread thread = new Thread(null, work, name, 0, false);
-      thread.setDaemon(true);
+      Thread thread = Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).unstarted(work);
       thread.setContextClassLoader(loader);
       thread.start();
       return thread::interrupt;
