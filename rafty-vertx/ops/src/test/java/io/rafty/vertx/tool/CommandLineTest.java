@@ -70,7 +70,7 @@ class CommandLineTest {
     Pattern.compile("RAFTY_(?!JAVA_OPTIONS)\\w+").matcher(page).results()
       .forEach(found -> assertTrue(names.contains(found.group()), found.group()));
     for (ExitCode code : ExitCode.values()) {
-      assertTrue(page.contains("| " + code.number() + " | " + code.meaning()), code::name);
+      assertTrue(page.contains("| " + code.number() + " | " + code.meaningIn("rafty")), code::name);
     }
   }
 

@@ -68,7 +68,7 @@ final class Download {
 
   private SnapshotScan check(Path part) throws IOException {
     try {
-      return BackupFile.read(context, part, progress, "Checking", block -> { });
+      return BackupFile.read(context, part, progress, "Checking");
     } catch (ToolException e) {
       throw new ToolException(ExitCode.UNAVAILABLE, server + " sent something that is not a backup: check the address."
         + " Nothing was kept", e);

@@ -111,7 +111,7 @@ public final class DumpCommand implements Callable<Integer> {
       Path given = spool.filled(context.in());
       Path file = Files.isDirectory(given) ? new GroupBackups(context, format, given).fileOf(options.group()) : given;
       // check the whole file before printing, so that a script cannot act on the first lines of a damaged backup
-      BackupFile.read(context, file, !noProgress, "Checking", block -> { });
+      BackupFile.read(context, file, !noProgress, "Checking");
       dumpFile(file, selected);
     }
   }

@@ -10,13 +10,11 @@ import io.rafty.vertx.tool.internal.terminal.Reports;
 import io.rafty.vertx.tool.internal.terminal.Sizes;
 import io.rafty.vertx.tool.internal.terminal.ToolContext;
 import io.rafty.vertx.tool.internal.terminal.ToolException;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 
 /** The file of a backup. It has the format of a snapshot file, and any name. */
 public final class BackupFile {
@@ -30,9 +28,8 @@ public final class BackupFile {
   }
 
   /** Reads the whole file, and checks every byte. */
-  public static SnapshotScan read(ToolContext context, Path file, boolean progress, String what, Consumer<Buffer> data)
-    throws IOException {
-    return withReader(context, file, progress, what, reader -> reader.read(data));
+  public static SnapshotScan read(ToolContext context, Path file, boolean progress, String what) throws IOException {
+    return withReader(context, file, progress, what, reader -> reader.read(block -> { }));
   }
 
   /** Rejects a file that is not a backup, and otherwise shows a progress bar while the file is read. */
@@ -50,7 +47,7 @@ public final class BackupFile {
   /** As {@link #read}, before anything is made of the file. */
   public static SnapshotScan check(ToolContext context, Path file, boolean progress) throws IOException {
     try {
-      return read(context, file, progress, "Checking", block -> { });
+      return read(context, file, progress, "Checking");
     } catch (CorruptLogException e) {
       throw new ToolException(ExitCode.DAMAGED, file + " is damaged: " + e.what() + " at byte " + e.offset()
         + ". Nothing was created. Take another backup", e);

@@ -122,7 +122,7 @@ public final class VerifyCommand implements Callable<Integer> {
   /** Checks a file, and reports on it under {@code name}: as text, or with {@code --json} to the consumer. */
   private boolean isSound(Path file, Path name, Consumer<JsonObject> json) throws IOException {
     try {
-      SnapshotScan found = BackupFile.read(context, file, !noProgress, "Reading", block -> { });
+      SnapshotScan found = BackupFile.read(context, file, !noProgress, "Reading");
       if (format.json()) {
         json.accept(BackupFile.json(name, found));
       } else {

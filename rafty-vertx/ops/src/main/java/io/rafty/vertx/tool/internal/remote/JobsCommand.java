@@ -74,7 +74,8 @@ public final class JobsCommand implements Callable<Integer> {
   private void control(Cluster cluster, String wanted) {
     JsonObject body = JsonObject.of("name", name.orElseThrow());
     machine.ifPresent(given -> body.put("machine", given));
-    Reply reply = send(cluster, server -> server.post(ROUTE + "/" + wanted, cluster.id(), body, options.timeout()));
+    Reply reply = send(cluster,
+      server -> server.post(ROUTE + "/" + wanted, cluster.id(), body.encode(), options.timeout()));
     if (reply instanceof Reply.Answer answer && answer.status() == 409) {
       throw new ToolException(ExitCode.REFUSED, answer.body().getValue("reason") + ". Nothing was changed; see 'rafty"
         + " jobs'");

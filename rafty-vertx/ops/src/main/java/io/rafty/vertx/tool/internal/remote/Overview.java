@@ -106,10 +106,6 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
     return headline + " (" + (facts.isEmpty() ? "members are changing" : String.join("; ", facts)) + ")";
   }
 
-  private static boolean isReadReplica(JsonObject server) {
-    return server.getBoolean("readReplica", false);
-  }
-
   static boolean is(JsonObject server, ServerStatus.Condition condition) {
     return condition.name().equals(server.getString("condition"));
   }
@@ -157,7 +153,7 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   private static String role(JsonObject server, MemberReport report) {
     if (server.getBoolean("leads")) {
       return "leader";
-    } else if (isReadReplica(server)) {
+    } else if (server.getBoolean("readReplica", false)) {
       return "replica";
     }
     String role = server.getString("role").equals(MemberRole.VOTER.name())

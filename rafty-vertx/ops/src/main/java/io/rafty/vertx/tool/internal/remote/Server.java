@@ -6,7 +6,6 @@ import io.rafty.vertx.internal.options.FixedLimits;
 import io.rafty.vertx.internal.transport.wire.GroupName;
 import io.rafty.vertx.tool.internal.terminal.ExitCode;
 import io.rafty.vertx.tool.internal.terminal.ToolException;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
@@ -64,10 +63,6 @@ public record Server(boolean tls, PeerAddress address, Consumer<HttpURLConnectio
   }
 
   /** Sends a request once. A server of another cluster rejects it. */
-  Reply post(String route, String clusterId, JsonObject body, Duration timeout) {
-    return post(route, clusterId, body.encode(), timeout);
-  }
-
   Reply post(String route, String clusterId, String body, Duration timeout) {
     AtomicBoolean sent = new AtomicBoolean();
     return within(timeout, sent, () -> {

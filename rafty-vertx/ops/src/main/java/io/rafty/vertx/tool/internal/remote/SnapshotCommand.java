@@ -122,8 +122,7 @@ public final class SnapshotCommand implements Callable<Integer> {
     if (member.role().witnesses()) {
       throw new ToolException(ExitCode.REFUSED, "'" + member.id() + "' is a witness, and has no state: name a voter");
     }
-    Reply reply = cluster.reach(List.of(member))
-      .post("/snapshot", cluster.id(), new JsonObject(), options.longTimeout());
+    Reply reply = cluster.reach(List.of(member)).post("/snapshot", cluster.id(), "{}", options.longTimeout());
     return reply.as(json -> new Taken(json.getLong("lastIncludedIndex"), json.getLong("lastIncludedTerm"),
       json.getLong("bytes"))).orElseThrow(reply::failure);
   }

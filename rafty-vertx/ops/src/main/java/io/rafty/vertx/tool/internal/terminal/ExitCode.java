@@ -30,11 +30,6 @@ public enum ExitCode {
     return number;
   }
 
-  /** For {@code --help}. */
-  public String meaning() {
-    return meaning;
-  }
-
   /** The meaning for the help of one command, without the parts that are about other commands. */
   public String meaningIn(String command) {
     return switch (command) {
