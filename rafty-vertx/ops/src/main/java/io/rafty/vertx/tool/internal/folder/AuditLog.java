@@ -28,15 +28,12 @@ public final class AuditLog {
 
   /** Appends a line, durably. */
   private void add(JsonObject line) throws IOException {
-    Disk.DiskFile file = disk.open(NAME);
-    try {
+    try (Disk.DiskFile file = disk.open(NAME)) {
       long size = file.size();
       // If a crash has cut a line short, it stays as it is, and the next line begins after it.
       String separator = size > 0 && !endsWithNewline(file, size) ? "\n" : "";
       file.write(size, ByteBuffer.wrap((separator + line.encode() + "\n").getBytes(StandardCharsets.UTF_8)));
       file.force();
-    } finally {
-      file.close();
     }
     disk.syncFolder();
   }
@@ -90,14 +87,11 @@ public final class AuditLog {
     if (!disk.list().contains(NAME)) {
       return List.of();
     }
-    Disk.DiskFile file = disk.open(NAME);
-    try {
+    try (Disk.DiskFile file = disk.open(NAME)) {
       ByteBuffer content = ByteBuffer.allocate((int) file.size());
       file.read(0, content);
       return List.of(new String(content.array(), StandardCharsets.UTF_8).split("\n")).stream()
         .map(Reply::object).filter(line -> line.getString("event", "").equals(event)).toList();
-    } finally {
-      file.close();
     }
   }
 }

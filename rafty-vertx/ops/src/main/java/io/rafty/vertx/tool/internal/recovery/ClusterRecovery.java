@@ -71,8 +71,7 @@ public final class ClusterRecovery {
         new AuditLog(disk).done(context, plan.after().clusterId());
         return true;
       }))
-      .transform(end -> log.close().transform(closed -> end.succeeded() ? Future.succeededFuture()
-        : Future.failedFuture(end.cause())));
+      .eventually(log::close).mapEmpty();
   }
 
   /**
