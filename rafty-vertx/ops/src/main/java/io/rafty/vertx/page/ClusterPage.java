@@ -146,7 +146,7 @@ public final class ClusterPage {
     routes.get("/events").handler(this::events);
     CoalescedCall<JsonObject> jobs = new CoalescedCall<>(() -> HostedJobs.of(node).map(HostedJobs::list)
       .orElseGet(() -> Future.succeededFuture(JsonObject.of("jobs", List.of()))));
-    Routes.reading(routes, "/jobs").handler(context -> jobs(context, jobs.get()));
+    Routes.reading(routes, "/jobs").handler(context -> respond(context, jobs.get()));
     new PageActions(node, operators).mount(routes);
   }
 
@@ -160,24 +160,17 @@ public final class ClusterPage {
   }
 
   private void state(RoutingContext context) {
-    Context connection = vertx.getOrCreateContext();
-    JsonObject viewer = viewer(context);
-    poller.orElseThrow().view().onComplete(view -> connection.runOnContext(hop -> {
-      if (!context.response().closed()) {
-        PageFile.guarded(context);
-        context.json(viewer.mergeIn(view.result()));
-      }
-    }));
+    respond(context, poller.orElseThrow().view().map(viewer(context)::mergeIn));
   }
 
-  private void jobs(RoutingContext context, Future<JsonObject> listing) {
+  private void respond(RoutingContext context, Future<JsonObject> result) {
     Context connection = vertx.getOrCreateContext();
-    listing.onComplete(jobs -> connection.runOnContext(hop -> {
-      if (jobs.failed()) {
-        Statuses.fail(context, jobs.cause());
+    result.onComplete(json -> connection.runOnContext(hop -> {
+      if (json.failed()) {
+        Statuses.fail(context, json.cause());
       } else if (!context.response().closed()) {
         PageFile.guarded(context);
-        context.json(jobs.result());
+        context.json(json.result());
       }
     }));
   }

@@ -107,9 +107,7 @@ final class ClusterPoller {
   }
 
   Future<Integer> viewers() {
-    Promise<Integer> promise = Promise.promise();
-    context.runOnContext(hop -> promise.complete(viewers.size()));
-    return promise.future();
+    return Future.future(promise -> context.runOnContext(hop -> promise.complete(viewers.size())));
   }
 
   private void keepPolling() {
