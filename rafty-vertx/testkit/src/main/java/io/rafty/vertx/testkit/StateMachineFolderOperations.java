@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -60,7 +59,7 @@ final class StateMachineFolderOperations {
 
   static void delete(Path folder) throws IOException {
     if (Files.exists(folder)) {
-      for (Listed each : list(folder).stream().sorted(Comparator.comparing(Listed::path).reversed()).toList()) {
+      for (Listed each : list(folder).reversed()) {
         Files.deleteIfExists(each.path);
       }
     }

@@ -137,12 +137,7 @@ final class StateMachineTestEnvironment implements AutoCloseable {
     return TimeUnit.NANOSECONDS.toMillis(callTime.total(real));
   }
 
-  /** Makes a call on a context, and waits for its Future. */
-  <T> AsyncResult<T> await(Context context, Supplier<String> what, Supplier<Future<T>> call) {
-    return await(context, what, () -> 0, call);
-  }
-
-  /** The same for a long call. Its time limit begins again if its progress has grown. */
+  /** Makes a call on a context, and waits for its Future. Its time limit begins again if its progress has grown. */
   <T> AsyncResult<T> await(Context context, Supplier<String> what, LongSupplier progress, Supplier<Future<T>> call) {
     callTime = new CallTime(callTime.total(real), OptionalLong.of(real.nanos()));
     try {

@@ -184,7 +184,7 @@ public final class SimDisk implements Disk {
     next.live.putAll(next.synced);
     for (SimFile file : next.live.values()) {
       file.settle(random);
-      file.forgetLive();
+      file.recomputeLive();
     }
     return next;
   }

@@ -92,12 +92,7 @@ final class SimFile {
     }
   }
 
-  /** After a power cut, only the durable content is left. */
-  void forgetLive() {
-    live = synced.clone();
-  }
-
-  /** After the end of a process, the operating system still has all of its changes, synced or not. */
+  /** After the end of a process, all of its changes remain. After a power cut, {@link #settle} leaves none pending. */
   void recomputeLive() {
     live = synced.clone();
     pending.forEach(change -> live = apply(live, change));
