@@ -8,7 +8,6 @@ import io.rafty.vertx.shared.PeriodicJob;
 import io.rafty.vertx.shared.internal.access.Caller;
 import io.rafty.vertx.shared.internal.access.StateAccess;
 import io.vertx.core.Future;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -128,9 +127,7 @@ public final class Jobs {
   /** Closes all jobs, and renews the leases of their runs for up to {@code millis}. Never fails. */
   public Future<Void> close(long millis) {
     closed = true;
-    List<Future<Void>> closing = new ArrayList<>();
-    List.copyOf(open).forEach(job -> closing.add(job.closeWithin(millis)));
-    return Future.join(closing).mapEmpty();
+    return Future.join(List.copyOf(open).stream().map(job -> job.closeWithin(millis)).toList()).mapEmpty();
   }
 
   /** Ends all jobs at once, because their leases can no longer be renewed. */
