@@ -45,7 +45,9 @@ final class MigrationMistakes {
       afterFirst("a migration gets another number", release(new Letter(3, "a"), SECOND),
         DeployMessage.MIGRATION_RENUMBERED),
       DeployMistake.of("a finished migration is deleted", MigrationMistakes::deletesFinished,
-        DeployMessage.VERSION_DELETED, DeployMessage.FINISHED_DELETED),
+        DeployMessage.VERSION_DELETED),
+      DeployMistake.of("only the version of a finished migration is kept", MigrationMistakes::keepsOnlyVersion,
+        DeployMessage.FINISHED_DELETED),
       DeployMistake.of("an unfinished migration is deleted", MigrationMistakes::deletesUnfinished,
         DeployMessage.UNFINISHED_DELETED),
       DeployMistake.of("an unfinished migration is required", MigrationMistakes::requiresUnfinished,
@@ -127,10 +129,16 @@ final class MigrationMistakes {
   private static void deletesFinished(DeployRun run) {
     run.begin(release());
     run.deploy(release(FIRST));
-    run.on(DeployMessage.VERSION_DELETED, handlers(FIRST).version(FIRST.version));
+    run.on(DeployMessage.VERSION_DELETED, handlers(FIRST).requiresVersion(FIRST.version));
+    run.attempt(handlers(FIRST));
+  }
+
+  private static void keepsOnlyVersion(DeployRun run) {
+    run.begin(release());
+    run.deploy(release(FIRST));
     run.on(DeployMessage.FINISHED_DELETED, () -> run.either(() -> run.deploy(release(FIRST)),
       () -> run.deploy(handlers(FIRST).requiresVersion(FIRST.version))));
-    run.attempt(handlers(FIRST));
+    run.attempt(handlers(FIRST).version(FIRST.version));
   }
 
   private static void deletesUnfinished(DeployRun run) {

@@ -128,24 +128,26 @@ class MigrationNumbersTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @ExpectSevere("the migration to version 1")
-  void onlyAFinishedMigrationLeadsToTheAdviceToSetTheVersion(boolean snapshots) {
+  void onlyAFinishedMigrationLeadsToTheAdviceToRequireItsVersion(boolean snapshots) {
     shop.isStuck = true;
     startAndRoll(CENTS);
     IDS.stream().filter(any -> snapshots).forEach(shop::snapshot);
     shop.deploy(shop.release(), "c");
     assertContains(shop.note("c"), "upgrade this server");
-    assertFalse(shop.status().toString().contains("Service.version"), shop.status()::toString);
+    assertFalse(shop.status().toString().contains("requiresVersion"), shop.status()::toString);
 
     shop.isStuck = false;
     shop.cluster.run(30_000);
-    assertContains(shop.note("c"), "upgrade this server", "Service.version(1)", "Never add that to code from before");
+    assertContains(shop.note("c"), "upgrade this server", ".requiresVersion(1)", "Never add that to code from before");
     assertContains(shop.status().next(), "Upgrade c");
-    assertFalse(shop.status().toString().contains("requiresVersion"), shop.status()::toString);
+    assertFalse(shop.status().toString().contains(".version("), shop.status()::toString);
 
     shop.deploy(shop.release(CENTS), "c");
     IDS.stream().filter(any -> snapshots).forEach(shop::snapshot);
     shop.deploy(shop.release(), "c");
-    assertContains(shop.note("c"), "Service.version(1)");
+    assertContains(shop.note("c"), ".requiresVersion(1)");
+    shop.deploy(handlers(List.of(CENTS)).requiresVersion(1), "c");
+    shop.assertConverted(List.of(CENTS));
   }
 
   @Test
@@ -154,7 +156,7 @@ class MigrationNumbersTest {
     shop.roll(shop.release(CENTS).version(2));
     shop.deploy(shop.release(CENTS), "c");
     assertContains(shop.status().next(), "Upgrade c");
-    assertFalse(shop.status().toString().contains("Service.version"), shop.status()::toString);
+    assertFalse(shop.status().toString().contains("requiresVersion"), shop.status()::toString);
   }
 
   @Test

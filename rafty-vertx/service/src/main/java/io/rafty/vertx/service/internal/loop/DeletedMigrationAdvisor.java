@@ -56,7 +56,7 @@ final class DeletedMigrationAdvisor {
     hasAdvised = true;
     String advice = "Version " + version + " of '" + machine.application() + "' belongs to a migration that has"
       + " finished. Only if this is new code from which that migration was deleted, and whose handlers expect the"
-      + " migrated data, add Service.version(" + version + ") to it. Never add that to code from before the migration,"
+      + " migrated data, add .requiresVersion(" + version + ") to it. Never add that to code from before the migration,"
       + " such as a rollback: its handlers would misread and corrupt the migrated data";
     host.explainFailure("this server has version " + host.version(name) + ", but all members have reached version "
       + version + ": upgrade this server. " + advice);
