@@ -90,8 +90,9 @@ public sealed interface Reply {
         case 200 -> new ToolException(ExitCode.UNAVAILABLE, server + " does not respond like a rafty-vertx server:"
           + " check the address");
         case 400 -> new ToolException(ExitCode.USAGE, server + " rejects the request: " + reason);
-        case 401 -> new ToolException(ExitCode.DENIED, server + " denies access: give an operator's secret, or"
-          + " the servers' only secret, with --secret-file, or other credentials with --header");
+        case 401 -> new ToolException(ExitCode.DENIED, server + " denies access, because the credentials are missing or"
+          + " wrong: give an operator's secret, or the servers' only secret, with --secret-file, or other credentials"
+          + " with --header");
         case 403 -> new ToolException(ExitCode.DENIED, server + " denies access: " + reason);
         case 404, 405 -> new ToolException(ExitCode.UNAVAILABLE, server + " has no such route (" + status + "): name"
           + " the port for clients, followed by the path of the router if it has one"
