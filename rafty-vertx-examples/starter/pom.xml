@@ -86,6 +86,9 @@
                   <artifactId>rafty-vertx-ops</artifactId>
                   <classifier>cli</classifier>
                   <includes>bin/rafty</includes>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>
+                  </fileMappers>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/rafty</outputDirectory>
