@@ -97,10 +97,15 @@ class HealthConditionKindTest {
     }
   }
 
+  /** Any node can win the election, and a condition of the leader can stop the cluster whatever its impact is. */
+  private String follower() {
+    return nodes.get(0).state().leaderId().equals(Optional.of("c")) ? "b" : "c";
+  }
+
   private Future<JsonObject> report(String id) {
     return nodes.get(0).inspect(id).map(JsonObject::copy).map(report -> {
-      raised.filter(kind -> id.equals("c")).ifPresent(kind -> report.getJsonArray("conditions")
-        .add(new NodeCondition(kind.stableName(), "c", "something is wrong").toJson()
+      raised.filter(kind -> id.equals(follower())).ifPresent(kind -> report.getJsonArray("conditions")
+        .add(new NodeCondition(kind.stableName(), id, "something is wrong").toJson()
           .put("impact", kind.impact().name())));
       return garbled ? garble(report) : report;
     });
