@@ -130,9 +130,15 @@ class CorrectMachinesTest {
   @Test
   @Tag("full")
   void clustersOfOtherSizes() {
-    for (int servers : List.of(1, 2, 5)) {
+    for (int servers : List.of(1, 2, 4, 5, 7)) {
       check(server -> new Tally()).options(fromFirstSeed().setServers(servers)).seeds(1).run();
     }
+  }
+
+  /** With this seed, two of five servers lose their votes, and two of the other three are chosen to crash. */
+  @Test
+  void theFaultsLeaveAQuorumOfTheVoters() {
+    check(server -> new Tally()).options(new TestOptions().setServers(5)).run(82_760_914);
   }
 
   @Test
