@@ -13,6 +13,8 @@ final class GroupMutations {
 
   private static final String LEASES = "Dissertation 6.4.1";
   private static final String DEPOSED = "deposed leaders";
+  private static final UnitTestTrial JOURNAL = new UnitTestTrial("log/JournalCrashTest", "playVariedHistory",
+    "durability");
   private static final UnitTestTrial REGISTRY = new UnitTestTrial("internal/groups/RegistryCrashTest",
     "aDurableEntrySurvivesAllCrashesAndLeftovers", "a deleted group stays deleted");
 
@@ -35,9 +37,8 @@ final class GroupMutations {
       edit("What only the journal has is forgotten at a start", "Groups", "log/JournaledLog",
         ".compose(this::replay)", "", "durability")
         .by((seed, plant) -> new SimRun(SimRun.withJournal(seed), plant).run()),
-      edit("A parked backlog keeps the tail of an unfinished file", "Groups", "storage/journal/JournalFolder",
-        "disk.list().contains(UNFINISHED)", "false", "durability")
-        .by(new UnitTestTrial("log/JournalCrashTest", "playVariedHistory", "durability")),
+      JOURNAL.catches("A parked backlog keeps the tail of an unfinished file", "storage/journal/JournalFolder",
+        "disk.list().contains(UNFINISHED)", "false"),
       last("The last server goes before the removal of the others is committed",
         "replica.membership().index() <= replica.commitIndex()", "true"),
       last("The last voter goes, and leaves learners behind", "member.role().witnesses()", "!member.role().votes()"),

@@ -1,10 +1,11 @@
 package io.rafty.vertx.mutation;
 
+import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.Violation;
 import java.util.Map;
 
 /** Loads the whole library again with the mutated classes, together with the tests that must catch the bug. */
-final class LibraryLoader extends ClassLoader {
+final class LibraryLoader extends ClassLoader implements Plant {
 
   private final Map<String, byte[]> mutated;
 

@@ -23,7 +23,7 @@ final class RealMutations {
 
   static final Hunt HUNT = new Hunt("real.md", ATTEMPTS, List.of(
     sync("A real file is never synced", "log/FolderDisk", "        channel.force(false);\n", ""),
-    sync("A real folder is never synced", "log/FolderDisk", "    FolderLock.sync(folder);\n", ""),
+    sync("A real folder is never synced", "log/FolderDisk", "FolderLock.sync(folder);", "Files.size(folder);"),
     sync("Of two real files, one is synced", "log/FolderDisk", "      other.force();\n", ""),
     sync("A new data folder is not synced into its parent", "storage/FolderLock", "        sync(path);\n", ""),
     sync("A restored file is not synced", "storage/folders/FolderSnapshotFiles", "    file.force(false);\n", ""),
@@ -51,10 +51,12 @@ final class RealMutations {
   private static Mutation bug(String name, MutatedSources.Edit edit, Class<? extends Consumer<Path>> judge,
                               String invariant) {
     MutatedSources.edited(List.of(edit));
-    return new Mutation(name, "The real world", () -> () -> Plant.NONE, (seed, plant) -> {
+    return new Mutation(name, "The real world", () -> {
+      Plant library = new LibraryLoader(MutatedSources.compile(List.of(edit)));
+      return () -> library;
+    }, (seed, plant) -> {
       try {
-        Object mutant = new LibraryLoader(MutatedSources.compile(List.of(edit))).loadClass(judge.getName())
-          .getConstructor().newInstance();
+        Object mutant = ((LibraryLoader) plant).loadClass(judge.getName()).getConstructor().newInstance();
         Consumer.class.getMethod("accept", Object.class)
           .invoke(mutant, Files.createTempDirectory(Path.of("target").toAbsolutePath(), "planted"));
       } catch (ReflectiveOperationException | IOException e) {

@@ -29,13 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
  * @param invariant the name under which a failure of the test is reported. A {@link Violation} keeps its own name
  * @param arguments the values of the method's other parameters, which are strings or enums
  */
-record UnitTestTrial(String test, String method, String invariant, List<String> arguments) implements Trial {
+record UnitTestTrial(String test, String method, String invariant, List<String> arguments) {
 
   private static final String OWN_MODULE = "tests";
-
-  /** Hands the mutated library to the trial. */
-  private record Mutant(ClassLoader loader) implements Plant {
-  }
 
   UnitTestTrial(String test, String method, String invariant) {
     this(test, method, invariant, List.of());
@@ -52,10 +48,10 @@ record UnitTestTrial(String test, String method, String invariant, List<String> 
       .filter(folder -> Files.exists(fileIn(folder)) && MutatedSources.read(fileIn(folder)).contains(method + "("))
       .findFirst().orElseThrow(() -> new IllegalStateException(test + ".java must have the method " + method));
     return new Mutation(name, "Guarantees", () -> {
-      Plant mutant = new Mutant(new LibraryLoader(sources.equals(sourcesOf(OWN_MODULE)) ? MutatedSources.compile(edits)
-        : MutatedSources.compileWithTest(edits, sources, test)));
+      Plant mutant = new LibraryLoader(sources.equals(sourcesOf(OWN_MODULE)) ? MutatedSources.compile(edits)
+        : MutatedSources.compileWithTest(edits, sources, test));
       return () -> mutant;
-    }, this, Set.of(invariant));
+    }, this::run, Set.of(invariant));
   }
 
   private static Path sourcesOf(String module) {
@@ -66,10 +62,9 @@ record UnitTestTrial(String test, String method, String invariant, List<String> 
     return sources.resolve("io/rafty/vertx/" + test + ".java");
   }
 
-  @Override
-  public void run(long seed, Plant plant) {
+  private void run(long seed, Plant plant) {
     try {
-      Object instance = newInstance(((Mutant) plant).loader().loadClass("io.rafty.vertx." + test.replace('/', '.')));
+      Object instance = newInstance(((LibraryLoader) plant).loadClass("io.rafty.vertx." + test.replace('/', '.')));
       invoke(instance, each -> each.isAnnotationPresent(BeforeEach.class), seed);
       try {
         invoke(instance, each -> each.getName().equals(method), seed);
