@@ -141,7 +141,7 @@ public interface StateMachine {
    * default no command is urgent.
    *
    * <p>Send urgent commands from a thread that does not also flood the node, because ordinary commands of that thread
-   * use up its reserve.
+   * use up its reserve. A witness has no state machine to ask, so it has no reserve for them.
    */
   default boolean isUrgent(Buffer command) {
     return false;

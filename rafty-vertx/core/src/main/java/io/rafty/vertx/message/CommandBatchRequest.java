@@ -8,7 +8,7 @@ import java.util.List;
  * Only the built-in HTTP transport has this message.
  *
  * @param clusterId the cluster that the commands are for
- * @param commands  from 1 to {@link #MAX_COMMANDS} commands of one state machine, none of which is urgent
+ * @param commands  from 1 to {@link #MAX_COMMANDS} commands of one state machine, none known to be urgent
  * @param hops      how often the commands were forwarded
  */
 public record CommandBatchRequest(String clusterId, List<Buffer> commands, int hops) {

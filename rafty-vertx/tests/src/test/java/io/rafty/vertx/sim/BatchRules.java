@@ -40,8 +40,13 @@ public final class BatchRules {
     List<Envelope> commands = batch.commands().stream().map(body -> Envelope.read(body).orElseThrow()).toList();
     require(!toOldRelease, "has gone to a release that cannot read it");
     require(commands.stream().map(Envelope::machine).distinct().count() == 1, "is for several state machines");
-    require(commands.stream().noneMatch(each -> each.machine().isEmpty() && each.command().length() <= URGENT_BYTES
-      && from.machine().isUrgent(each.command())), "has an urgent command");
+    require(commands.stream().noneMatch(each -> isUrgentFor(from, each)), "has an urgent command");
+  }
+
+  /** A witness has no state machine to ask. Like a client, it leaves that to the leader. */
+  private static boolean isUrgentFor(SimServer sender, Envelope envelope) {
+    return !sender.witness() && envelope.machine().isEmpty() && envelope.command().length() <= URGENT_BYTES
+      && sender.machine().isUrgent(envelope.command());
   }
 
   void checkResponse(CommandBatchResponse response) {

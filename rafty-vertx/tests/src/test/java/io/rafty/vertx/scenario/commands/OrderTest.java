@@ -52,6 +52,12 @@ class OrderTest {
     assertTrue(batches.get() > 0 || Long.getLong("rafty.sim.seed") != null, "no follower has sent a batch");
   }
 
+  /** In this seed, a witness forwards urgent commands, which it cannot tell from the others. */
+  @Test
+  void aWitnessMayForwardUrgentCommandsInABatch() {
+    OrderRun.overHttp(97_004_407, Plant.NONE);
+  }
+
   @Test
   void noFaultChangesTheOrderOrStallsACallerForGood() {
     Seeds.check("OrderTest", SEEDS, seed -> OrderRun.faults(seed, Plant.NONE));
