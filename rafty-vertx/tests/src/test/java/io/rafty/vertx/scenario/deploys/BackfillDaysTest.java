@@ -4,6 +4,7 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -20,5 +21,11 @@ class BackfillDaysTest {
   @MethodSource("seeds")
   void eachEntryThatExistsThroughoutIsVisitedOnce(int seed) {
     BackfillRun.run(seed);
+  }
+
+  /** In this seed, a command clears the map before the first step of the backfill is committed. */
+  @Test
+  void aBackfillOfAnEmptiedMapEndsWithoutAVisit() {
+    BackfillRun.run(97_004_356);
   }
 }

@@ -316,13 +316,16 @@ final class BackfillRun {
     return journal.stream().filter(line -> line.kind == kind).map(Line::key).toList();
   }
 
-  /** The first visit marks the start, because the first step of a backfill visits at least one entry. */
+  /**
+   * The first visit marks the start, because the first step of a backfill visits at least one entry. The initial keys
+   * are older than any start, so a backfill may end without a visit only if commands have removed all of them.
+   */
   private void replay(List<Line> journal) {
     NavigableMap<Integer, Long> revisions = new TreeMap<>();
     IntStream.range(0, KEYS / 2).forEach(half -> revisions.put(2 * half, 0L));
     Set<Integer> visited = new HashSet<>();
     // the keys that have existed since the start, and have not been visited
-    Set<Integer> owed = new TreeSet<>();
+    Set<Integer> owed = new TreeSet<>(revisions.keySet());
     int largestAtStart = -1;
     boolean ended = false;
     for (Line line : journal) {
@@ -351,7 +354,7 @@ final class BackfillRun {
         owed.retainAll(revisions.keySet());
       }
     }
-    demand(ONCE, owed.isEmpty() && !visited.isEmpty(), () -> "it has visited " + visited.size() + ", but not " + owed);
+    demand(ONCE, owed.isEmpty(), () -> "it has visited " + visited.size() + ", but not " + owed);
   }
 
   /**
