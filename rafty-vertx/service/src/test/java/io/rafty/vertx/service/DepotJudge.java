@@ -83,7 +83,10 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
       assertTrue(outcome.bug().isPresent() && outcome.rejection().isPresent(), () -> work + " was not set aside");
       leader.limited.remove(timer.get());
       leader.postponed.remove(timer.get());
-      leader.failed.add(timer.get());
+      // a marked timer counts as failed through its mark alone, because a discarded mark makes the timer ready again
+      if (!head.marked.contains(timer.get())) {
+        leader.failed.add(timer.get());
+      }
       return Optional.empty();
     }
     assertEquals(refusal(work, next), outcome.refusal().map(CommandFailedException::code),
