@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cluster manager in the simulator. The judges of the {@link Fleet} watch over the stories, too. */
 @Simulated
@@ -93,11 +94,15 @@ class FleetTest {
     FleetSeeds.run("AFTER_RELAPSES", 26_548_348, 1);
   }
 
-  /** In this seed, a node that has restarted is removed and rejoins. Then it dies, and its data folder moves. */
-  @Test
+  /**
+   * A node that has restarted is removed, and later its data folder moves. In the first seed, that node rejoins before
+   * it dies. In the second, a new node finds it in an old log entry, and reports it as missing.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {26_548_418, 78_109_562})
   @Tag("full")
-  void theFolderOfANodeThatHasRejoinedProvesItsDeath() {
-    FleetSeeds.run("AFTER_RELAPSES", 26_548_418, 1);
+  void theFolderOfARemovedNodeProvesItsDeath(long seed) {
+    FleetSeeds.run("AFTER_RELAPSES", seed, 1);
   }
 
   /** In this seed, a partition ends while Raft is removing a node, and that node enrolls again first. */

@@ -174,8 +174,8 @@ final class FleetMutations {
         "savingSince = now; own.node().snapshot().onSuccess(snapshot -> snapshot.close());", "SLOW_DISKS", "SETTLES"),
       bug("a silent voter that loses its vote gets no marker", "group/MarkerWriter", "lastSeenVoting.containsKey(id)",
         "own.configuration().isVoter(id)", "AFTER_RELAPSES", "SILENCE_IS_MARKED"),
-      bug("the folder of a node that has rejoined stays unknown", "directory/ProcessExitWatcher",
-        "(epoch == null || epoch != node.enrolled().epoch())", "epoch == null", "AFTER_RELAPSES", "HEALS"),
+      bug("the folder of a removed node is forgotten", "group/DeadNodeDetector", "declaredDead.removeIf(",
+        "folderIds.keySet().retainAll(nodes.keySet()); declaredDead.removeIf(", "AFTER_RELAPSES", "HEALS"),
       bug("a fork leaves the smaller tokens in service", "group/FolderGuard", "losersSeen++;", "",
         "RESTORED_VOLUME", "LOCKS_AND_COUNTERS"));
   }

@@ -7,8 +7,8 @@ import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.vertx.core.Future;
 import java.net.ConnectException;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Detects listed nodes whose process has exited, long before the leader removes them. It keeps a long poll open to each
@@ -23,8 +23,7 @@ public final class ProcessExitWatcher {
   private final Self self;
   private final Host host;
   private final View view;
-  /** The epoch in which each watched node has last enrolled. */
-  private final Map<String, Long> watched = new HashMap<>();
+  private final Set<String> watched = new HashSet<>();
 
   public ProcessExitWatcher(Self self, View view) {
     this.self = self;
@@ -34,14 +33,9 @@ public final class ProcessExitWatcher {
 
   public void tick() {
     for (Directory.Listing node : view.directory().nodes()) {
-      Long epoch = watched.get(node.id());
-      if (!node.id().equals(self.id()) && (epoch == null || epoch != node.enrolled().epoch())) {
-        watched.put(node.id(), node.enrolled().epoch());
-        // the folder of a removed node is forgotten, although its long poll may still be open when it rejoins
+      if (!node.id().equals(self.id()) && watched.add(node.id())) {
         learnFolder(node.id());
-        if (epoch == null) {
-          watch(node.id());
-        }
+        watch(node.id());
       }
     }
   }
