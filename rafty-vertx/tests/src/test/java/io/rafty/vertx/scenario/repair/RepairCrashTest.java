@@ -132,13 +132,18 @@ class RepairCrashTest {
       }
     }
 
-    /** Removes the hard state of the stopped server. Returns its entries and snapshots, by the names of their files. */
+    /**
+     * Removes the hard state of the stopped server. Returns its entries and its newest snapshot, by the names of their
+     * files. A crash may bring back an older snapshot that the server has deleted, and any start deletes that again.
+     */
     private Map<String, Buffer> damage() {
       cluster.await(server.stop());
       server.disks().crash();
       List.of("hard-state", "hard-state-copy").forEach(server.disk()::lose);
       Map<String, Buffer> files = files();
-      files.keySet().removeIf(name -> !name.endsWith(".log") && !name.endsWith(".snapshot"));
+      String newest = files.keySet().stream().filter(name -> name.endsWith(".snapshot")).max(String::compareTo)
+        .orElse("");
+      files.keySet().removeIf(name -> !name.endsWith(".log") && !name.equals(newest));
       return files;
     }
 
