@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
+import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import io.rafty.vertx.benchmarks.load.Answer;
 import io.rafty.vertx.benchmarks.load.Request;
 import java.io.IOException;
@@ -19,6 +20,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /**
  * SOFAJRaft over its Bolt network. Its user guide (sofastack.tech, JRaft user guide, section 9) has pipelines as a
@@ -61,10 +64,14 @@ final class SofaContender implements Contender {
       options.setElectionTimeoutMs(setup.electionTimeout());
       raft.setMaxElectionDelayMs(setup.electionTimeout());
     }
-    RaftGroupService service = new RaftGroupService(GROUP, new PeerId(HOST, setup.ports().get(number)), options);
+    PeerId self = new PeerId(HOST, setup.ports().get(number));
+    // The default pool has no queue, so it rejects reads of busy followers. One thread is faster than several or none.
+    ExecutorService requests = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
+    RaftGroupService service = new RaftGroupService(GROUP, self, options,
+      RaftRpcServerFactory.createRaftRpcServer(self.getEndpoint(), requests, requests));
     Node node = service.start();
     service.getRpcServer().registerProcessor(new SofaForwarder.Receiver(node));
-    return new SofaServer(service, node, new SofaForwarder(node));
+    return new SofaServer(service, node, new SofaForwarder(node), requests);
   }
 
   @Override
@@ -83,7 +90,8 @@ final class SofaContender implements Contender {
     }
   }
 
-  private record SofaServer(RaftGroupService service, Node node, SofaForwarder forwarder) implements Server {
+  private record SofaServer(RaftGroupService service, Node node, SofaForwarder forwarder, ExecutorService requests)
+    implements Server {
 
     @Override
     public boolean leads() {
@@ -122,6 +130,7 @@ final class SofaContender implements Contender {
     public void close() {
       forwarder.close();
       service.shutdown();
+      requests.shutdown();
       try {
         service.join();
       } catch (InterruptedException e) {
