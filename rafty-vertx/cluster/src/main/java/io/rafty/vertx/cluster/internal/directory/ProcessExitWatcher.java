@@ -51,9 +51,13 @@ public final class ProcessExitWatcher {
         boolean opensFolder = remote.replicaIn(Group.DATA).filter(data -> data.memberId().isEmpty()).isPresent()
           && remote.folder().filter(folder -> folder.stage() == FolderReport.Stage.RETIRED).isEmpty();
         if (opensFolder) {
-          host.env().schedule(self.timing().contact(), () -> learnFolder(nodeId));
+          learnFolderLater(nodeId);
         }
-      }));
+      }).onFailure(cause -> learnFolderLater(nodeId)));
+  }
+
+  private void learnFolderLater(String nodeId) {
+    host.env().schedule(self.timing().contact(), () -> learnFolder(nodeId));
   }
 
   private void watch(String nodeId) {
