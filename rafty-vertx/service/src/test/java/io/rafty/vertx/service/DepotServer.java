@@ -95,7 +95,10 @@ final class DepotServer {
     assertEquals(committed.current(code).map(Task::version),
       work.migration().map(PendingBackgroundWork.MigrationState::version), "the current migration");
     Optional<Long> alarm = machine.nextAlarm().map(Alarm::clusterMillis);
-    if (committed.timers.values().stream().anyMatch(timer -> hasFailed(timer, committed))) {
+    boolean anyHasFailed = committed.timers.values().stream().anyMatch(timer -> hasFailed(timer, committed));
+    assertTrue(anyHasFailed || machine.uncommittedTransactions() > 0 || machine.timerStatus(0).failed().isEmpty(),
+      "a timer is reported that has not failed");
+    if (anyHasFailed) {
       // uncommitted transactions may have ended or marked any timer
       assertTrue(machine.uncommittedTransactions() > 0 || alarm.isPresent()
         || committed.timers.values().stream().allMatch(timer -> hasFailed(timer, committed)),
