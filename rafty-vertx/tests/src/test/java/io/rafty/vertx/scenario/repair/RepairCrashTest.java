@@ -134,7 +134,7 @@ class RepairCrashTest {
 
     /**
      * Removes the hard state of the stopped server. Returns its entries and its newest snapshot, by the names of their
-     * files. A crash may bring back an older snapshot that the server has deleted, and any start deletes that again.
+     * files. A crash may bring back an older snapshot that the server has deleted, which the next start deletes again.
      */
     private Map<String, Buffer> damage() {
       cluster.await(server.stop());
