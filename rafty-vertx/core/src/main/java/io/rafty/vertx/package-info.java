@@ -12,6 +12,6 @@
  * </ul>
  *
  * <p>Comments on stored data name a release by its commit. The releases are, oldest first: af37554, 2da5714d, 590f2758,
- * fdcaaf62, 4a9f3a35, 080440d2, c534df7c and f0f00534.
+ * fdcaaf62, 4a9f3a35, 080440d2, c534df7c, f0f00534 and 21e07575.
  */
 package io.rafty.vertx;

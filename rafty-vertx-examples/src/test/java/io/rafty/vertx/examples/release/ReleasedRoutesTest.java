@@ -64,7 +64,7 @@ class ReleasedRoutesTest {
       for (String path : List.of("appendentries", "appendEntries", "requestvote", "installsnapshot", "join")) {
         ask("POST /" + path + " with nonsense", "?", OF_SERVER);
       }
-      ask("POST /exchange", "", OF_SERVER, "X-Raft-Version: 1");
+      ask("POST /exchange", "", OF_SERVER, "X-Raft-Version: 3");
       ask("POST /batch", "", OF_SERVER, "X-Raft-Version: 1");
       ask("POST /cluster/leader", TO_ITSELF, JSON, OF_PAGE);
       ask("POST /cluster/members", REMOVE_ITSELF, JSON, OF_PAGE);
@@ -138,7 +138,7 @@ class ReleasedRoutesTest {
       ask("POST /groups/orders/command", COMMAND, FORM);
       ask("POST /groups/orders/query", COMMAND, FORM);
       ask("GET /groups/unknown/status", "");
-      ask("POST /exchange", "", OF_SERVER, "X-Raft-Version: 1");
+      ask("POST /exchange", "", OF_SERVER, "X-Raft-Version: 3");
       ask("POST /batch", "", OF_SERVER, "X-Raft-Version: 1");
     }
     listing.assertKeeps("group-routes.txt");

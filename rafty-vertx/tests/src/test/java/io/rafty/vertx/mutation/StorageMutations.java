@@ -11,7 +11,7 @@ final class StorageMutations {
   private static final UnitTestTrial ERASURE = new UnitTestTrial("scenario/snapshots/ErasureTest",
     "anIdleClusterErasesInTimeAndBecomesIdleAgain", "deleted data is erased", List.of("SERVICE"));
   private static final UnitTestTrial RELEASE = new UnitTestTrial("release/ReleasedDataTest", "theLastReleaseOpensWhole",
-    "released data opens", List.of("f0f00534", "transactions"));
+    "released data opens", List.of("21e07575", "transactions"));
 
   private StorageMutations() {
   }

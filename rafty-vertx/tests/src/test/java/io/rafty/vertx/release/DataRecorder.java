@@ -3,23 +3,22 @@ package io.rafty.vertx.release;
 import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Internals;
 import io.rafty.vertx.cluster.InProcessManagers;
 import io.rafty.vertx.tool.Program;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Writes the data fixtures of a release with the current sources. The folders are packed while their servers are
- * running but idle, so the fixtures contain what a crash would leave.
+ * Writes the data fixtures of a release with the current sources. Most folders are packed while their servers are
+ * running but idle, so those fixtures contain what a crash would leave.
  *
  * @param scratch an empty folder
  */
@@ -63,6 +62,25 @@ record DataRecorder(String release, Path scratch) {
     }
     if (!present.contains("deleted-group")) {
       deletedGroups();
+    }
+    if (!present.contains("scoped-keys")) {
+      scopedKeys();
+    }
+    addIfMissing(KeyDigestsFixture.NAME, KeyDigestsFixture::write);
+    addIfMissing(FailedTimerFixture.NAME, FailedTimerFixture::write);
+    addIfMissing(OutvotedFixture.NAME, OutvotedFixture::write);
+    addIfMissing(RestoredNumbersFixture.NAME, RestoredNumbersFixture::write);
+  }
+
+  /** Runs servers in a folder, stops them, and returns what their data must contain. */
+  private interface FolderWriter {
+
+    JsonObject write(Path folder, JsonArray ports) throws IOException;
+  }
+
+  private void addIfMissing(String name, FolderWriter writer) throws IOException {
+    if (!Fixtures.of(release).contains(name)) {
+      Fixtures.add(release, name, scratch.resolve(name), writer.write(scratch.resolve(name), new JsonArray(PORTS)));
     }
   }
 
@@ -121,6 +139,29 @@ record DataRecorder(String release, Path scratch) {
       JsonObject contents = new JsonObject();
       stores.forEach(store -> contents.put(store.prefix(), store.contents()));
       add(name, cluster, "stores", contents);
+    }
+  }
+
+  /**
+   * Records the keys of users in a cluster that was founded without scopes, so that an entry announces them. Server 3
+   * has that entry in its log, and the others have it in their snapshots.
+   */
+  private void scopedKeys() throws IOException {
+    String name = "scoped-keys";
+    String unscoped = "f0f00534";
+    Fixtures.unpack(unscoped, "kv", scratch.resolve(unscoped));
+    Files.move(scratch.resolve(unscoped).resolve("kv"), scratch.resolve(name));
+    try (StoredCluster cluster = cluster(name)) {
+      cluster.start();
+      until("the announcement of scopes", () -> Stream.of(0, 1, 2).allMatch(server -> ((OptionalLong)
+        Internals.get(cluster.node(server, ""), "context.machine.commandCheck.keyScopes.from")).isPresent()));
+      StoredKeys store =
+        new StoredKeys(cluster, "", Fixtures.contents(unscoped, "kv").getJsonObject("stores").getJsonObject(""));
+      store.fillWithScopes("first");
+      cluster.awaitAgreement();
+      List.of(0, 1).forEach(server -> cluster.snapshot(server, ""));
+      store.fillWithScopes("last");
+      add(name, cluster, "stores", JsonObject.of("", store.contents()));
     }
   }
 
@@ -230,8 +271,7 @@ record DataRecorder(String release, Path scratch) {
   }
 
   private Path backup(StoredCluster cluster, String name) throws IOException {
-    return Files.write(scratch.resolve(name + ".backup"),
-      cluster.ask(0, HttpMethod.GET, "/backup", Buffer.buffer(), Map.of()).body().getBytes());
+    return Files.write(scratch.resolve(name + ".backup"), cluster.backup().getBytes());
   }
 
   /**

@@ -44,7 +44,7 @@ class ReleasedDataTest {
   private static final List<String> SERVERS = List.of("1", "2", "3");
 
   /** The fixtures that every build opens. They are from the latest release. */
-  private static final List<List<Object>> SAMPLE = List.of(List.of("f0f00534", "transactions"));
+  private static final List<List<Object>> SAMPLE = List.of(List.of("21e07575", "transactions"));
 
   /**
    * The fixtures that {@link ServiceOfDataTest}, {@code ReleasedHotelTest} and the examples' {@code ReleasedStoreTest}
@@ -162,6 +162,10 @@ class ReleasedDataTest {
       }
       case "backfill" -> backfillResumes(data, contents.getJsonArray("ports"));
       case "cluster-manager" -> managersHaveTheirData(data, contents);
+      case KeyDigestsFixture.NAME -> KeyDigestsFixture.assertOpensWhole(data, contents);
+      case FailedTimerFixture.NAME -> FailedTimerFixture.assertOpensWhole(data, contents);
+      case OutvotedFixture.NAME -> OutvotedFixture.assertOpensWhole(data, contents);
+      case RestoredNumbersFixture.NAME -> RestoredNumbersFixture.assertOpensWhole(data, contents);
       default -> serversHaveTheirData(name, data, contents);
     }
   }

@@ -108,7 +108,7 @@ final class StoredCluster implements AutoCloseable {
     awaitAgreement();
   }
 
-  private void startRemainingServers() {
+  void startRemainingServers() {
     while (size() < addresses.size()) {
       startNextServer();
     }
@@ -159,6 +159,10 @@ final class StoredCluster implements AutoCloseable {
   private RaftVerticle applicationOfFixture(RaftOptions options) {
     return switch (fixture) {
       case "kv", "backup", "migrated" -> keyValues(RaftVerticle.create(options, KeyValueStateMachine.create()));
+      case "scoped-keys" -> RaftVerticle.create(options, KeyValueStateMachine.create()).routes((router, node) -> {
+        router.route("/kv/*").handler(StoredKeys::identifyCaller);
+        mount(router, node);
+      });
       case "machines" -> keyValues(RaftVerticle.create(options, KeyValueStateMachine.create()))
         .machine("archive", KeyValueStateMachine.create()).routes((router, node) -> {
           Router archive = Router.router(vertx);
@@ -291,8 +295,19 @@ final class StoredCluster implements AutoCloseable {
   }
 
   RaftSharedData sharedData(int server) {
-    return RaftSharedData.create(vertx, (ReplicatedMachine) servers.get(server).nodes().get(""),
-      new SharedDataOptions().setLeaseMillis(3000));
+    return sharedData(node(server, ""));
+  }
+
+  RaftSharedData sharedData(ReplicatedMachine machine) {
+    return RaftSharedData.create(vertx, machine, new SharedDataOptions().setLeaseMillis(3000));
+  }
+
+  Buffer backup() {
+    return ask(0, HttpMethod.GET, "/backup", Buffer.buffer(), Map.of()).body();
+  }
+
+  boolean hasCondition(int server, String kind) {
+    return node(server, "").conditions().stream().anyMatch(condition -> condition.kind().equals(kind));
   }
 
   /** Returns the id and the members of each cluster, as that server knows them. */

@@ -3,17 +3,23 @@ package io.rafty.vertx.release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.http.IdempotencyKey;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.ext.auth.User;
+import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.client.HttpResponse;
+import io.vertx.ext.web.impl.UserContextInternal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Writes and checks the key-value store of a fixture, and remembers what was acknowledged: keys with their etags,
@@ -26,6 +32,8 @@ record StoredKeys(StoredCluster cluster, String prefix, JsonObject contents) {
 
   private static final String ETAG = "etag";
   private static final String ONCE = "Idempotency-Key";
+  private static final String USER = "X-User";
+  private static final String SCOPE = "X-Scope";
   private static final int SHOWN_BYTES = 100;
 
   static StoredKeys empty(StoredCluster cluster, String prefix) {
@@ -54,7 +62,9 @@ record StoredKeys(StoredCluster cluster, String prefix, JsonObject contents) {
   }
 
   private void assertRemembered(JsonObject command) {
-    Map<String, String> once = Map.of(ONCE, command.getString("idempotencyKey"));
+    Map<String, String> once = new HashMap<>(Map.of(ONCE, command.getString("idempotencyKey")));
+    command.getJsonObject("caller", new JsonObject())
+      .forEach(header -> once.put(header.getKey(), (String) header.getValue()));
     String path = path(command.getString("key"));
     HttpResponse<Buffer> again = cluster.ask(0, HttpMethod.PUT, path, Buffer.buffer(command.getString("value")), once);
     assertEquals(command.getInteger("status") + " " + command.getString(ETAG),
@@ -80,12 +90,33 @@ record StoredKeys(StoredCluster cluster, String prefix, JsonObject contents) {
     assertEquals(412, put(part + "-1", "refused", Map.of("If-None-Match", "*")).statusCode());
     put(part + "-2", "swapped", Map.of("If-Match", keys().getJsonObject(part + "-2").getString(ETAG)));
     delete(part + "-3");
-    String order = part + "-order";
-    String once = "order-" + part + prefix.replace('/', '-');
-    put(order, "paid", Map.of(ONCE, once));
-    HttpResponse<Buffer> repeated = put(order, "paid", Map.of(ONCE, once));
+    putOrder(part + "-order", "order-" + part + prefix.replace('/', '-'), Map.of());
+  }
+
+  /** Lets two users and a caller with an explicit scope send different commands with the same idempotency key. */
+  void fillWithScopes(String part) {
+    putOrder(part + "-ann", "scoped-" + part, Map.of(USER, "ann"));
+    putOrder(part + "-bob", "scoped-" + part, Map.of(USER, "bob"));
+    putOrder(part + "-tenant", "scoped-" + part, Map.of(SCOPE, "tenant 7"));
+  }
+
+  /** Gives a request the user or the scope that its headers name. */
+  static void identifyCaller(RoutingContext http) {
+    Optional.ofNullable(http.request().getHeader(SCOPE)).ifPresent(scope -> IdempotencyKey.scope(http, scope));
+    Optional.ofNullable(http.request().getHeader(USER)).ifPresent(name ->
+      ((UserContextInternal) http.userContext()).setUser(User.create(JsonObject.of("sub", name))));
+    http.next();
+  }
+
+  /** Writes a value with an idempotency key, and then overwrites it, so that a repetition would show. */
+  private void putOrder(String order, String once, Map<String, String> caller) {
+    Map<String, String> headers = new HashMap<>(caller);
+    headers.put(ONCE, once);
+    put(order, "paid", headers);
+    HttpResponse<Buffer> repeated = put(order, "paid", headers);
     contents.getJsonArray("idempotency").add(JsonObject.of("idempotencyKey", once, "key", order, "value", "paid",
-      "status", repeated.statusCode(), ETAG, repeated.getHeader(ETAG)));
+      "status", repeated.statusCode(), ETAG, repeated.getHeader(ETAG),
+      "caller", new JsonObject(Map.<String, Object>copyOf(caller))));
     put(order, "shipped", Map.of());
   }
 

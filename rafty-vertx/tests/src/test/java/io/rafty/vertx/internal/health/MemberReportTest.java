@@ -54,7 +54,7 @@ class MemberReportTest {
   private static final Path GOLDEN = SourceFile.root().resolve("rafty-vertx/tests/src/test/resources/formats/reports");
   private static final SnapshotTransfer TRANSFER = new SnapshotTransfer("b", 5, 6, 7);
   private static final Rival RIVAL = new Rival("d:1", "x", true);
-  private static final String LEADER = "f0f00534-leader.txt";
+  private static final String LEADER = "21e07575-leader.txt";
   /** Values for the fields that the golden report of a healthy leader lacks, or leaves empty. */
   private static final String RARE_FIELDS = """
     {"groups": {"led": 1, "all": 2}, "certificateExpiry": 1900000000, "witness": true,
