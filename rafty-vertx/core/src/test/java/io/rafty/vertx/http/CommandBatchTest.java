@@ -15,7 +15,6 @@ import io.rafty.vertx.internal.spi.BatchingPeer;
 import io.rafty.vertx.internal.transport.exchange.MemoryLimit;
 import io.rafty.vertx.internal.transport.wire.WireLimits;
 import io.rafty.vertx.internal.transport.wire.WireMessageType;
-import io.rafty.vertx.internal.transport.wire.WireVersion;
 import io.rafty.vertx.message.CommandBatchRequest;
 import io.rafty.vertx.message.CommandBatchResponse;
 import io.rafty.vertx.message.CommandResponse;
@@ -76,17 +75,22 @@ class CommandBatchTest {
   }
 
   @Test
-  void aBatchThatMeetsAnOlderServerIsRejectedWithoutBeingSent() {
+  void aBatchThatMeetsABufferingProxyIsRejectedWithoutBeingSent() {
     Handler<HttpServerRequest> router = world.router(node);
-    HttpPeer peer = connected(request -> {
-      request.headers().set(WireVersion.HEADER, "2");
-      router.handle(request);
-    });
+    int port = world.serve(request -> {
+      // a stream never ends, so such a proxy never forwards it
+      if (!request.path().equals("/exchange")) {
+        router.handle(request);
+      }
+    }).actualPort();
+    world.options.setHeartbeatInterval(20).setMinElectionTimeout(100).setMaxElectionTimeout(200);
+    HttpPeer peer = world.peer(port);
+    until("the fallback to batches", () -> await(peer.requestVote(HttpWorld.vote(1)).map(true).otherwise(false)));
+    node.calls.set(0);
 
     assertFalse(peer.readsBatches());
     assertEquals(Reason.NO_LEADER, await(peer.commands(batch(2), received::add)).reason());
     assertEquals(0, node.calls.get());
-    assertEquals("single", await(peer.command(HttpWorld.command("single"))).result().toString());
   }
 
   @Test

@@ -76,7 +76,8 @@ class ExchangeTest {
           opened.exceptionHandler(lost -> ended.tryComplete());
           opened.response().onSuccess(response -> response.endHandler(end -> ended.tryComplete())
             .exceptionHandler(lost -> ended.tryComplete()).handler(this::received));
-          opened.setChunked(true).putHeader("content-type", WireCodec.CONTENT_TYPE);
+          opened.setChunked(true).putHeader("content-type", WireCodec.CONTENT_TYPE)
+            .putHeader(WireVersion.HEADER, Integer.toString(WireVersion.NEWEST));
           return opened.writeHead().map(opened);
         }).onComplete(open));
       await(request);

@@ -290,7 +290,7 @@ class GroupRouterTest {
     frame(frames, 1, "orders", garbage);
     frame(frames, 2, "users", WireMessageType.REQUEST_VOTE.encode(HttpWorld.vote(5)));
     FrameReader answers = new FrameReader(1 << 20);
-    HttpWorld.Answer answer = world.post(server, "/exchange", WireCodec.CONTENT_TYPE, frames);
+    HttpWorld.Answer answer = world.post(server, "/batch", WireCodec.CONTENT_TYPE, frames);
     assertEquals(200, answer.status());
     answers.add(answer.body());
     for (int i = 0; i < 2; i++) {

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 class HttpPeerBadDaysTest {
 
   private static final String AGREED =
-    "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\ncontent-type: application/x-rafty\r\n\r\n";
+    "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\ncontent-type: application/x-rafty\r\nx-raft-version: 3\r\n\r\n";
 
   private HttpWorld world;
   private StubNode node;

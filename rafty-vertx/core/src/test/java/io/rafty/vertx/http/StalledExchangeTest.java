@@ -12,6 +12,7 @@ import io.rafty.vertx.internal.transport.exchange.RaftCall;
 import io.rafty.vertx.internal.transport.wire.FrameReader;
 import io.rafty.vertx.internal.transport.wire.Frames;
 import io.rafty.vertx.internal.transport.wire.WireMessageType;
+import io.rafty.vertx.internal.transport.wire.WireVersion;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -51,7 +52,8 @@ class StalledExchangeTest implements ClientExchange.Request {
           arrived.add(frames.id());
         }
       });
-      request.response().setChunked(true).putHeader("content-type", WireCodec.CONTENT_TYPE).writeHead();
+      request.response().setChunked(true).putHeader("content-type", WireCodec.CONTENT_TYPE)
+        .putHeader(WireVersion.HEADER, Integer.toString(WireVersion.NEWEST)).writeHead();
       Context context = world.vertx.getOrCreateContext();
       resume.complete(() -> context.runOnContext(hop -> request.resume()));
     }).actualPort();

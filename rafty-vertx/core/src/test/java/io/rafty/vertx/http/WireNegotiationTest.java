@@ -15,12 +15,15 @@ import io.vertx.core.http.HttpServer;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Both ends of an exchange agree on the version of their messages, also with a server of another release. */
 class WireNegotiationTest {
 
   private static final String VERSION = "x-raft-version";
   private static final int LATER = WireVersion.NEWEST + 1;
+  private static final String UPGRADE_STEP = "upgrade that server to release 21e07575 first";
 
   private final HttpWorld world = new HttpWorld();
   private final Promise<String> offered = Promise.promise();
@@ -61,9 +64,19 @@ class WireNegotiationTest {
     assertEquals(String.valueOf(WireVersion.NEWEST), answer.headers().get(VERSION));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "1", "2"})
+  void theStreamOfAnOldServerIsRefusedWithItsUpgradeStep(String version) {
+    HttpWorld.Answer answer = exchangeWith(version.isEmpty() ? Map.of() : Map.of(VERSION, version));
+    assertEquals(400, answer.status());
+    assertTrue(answer.body().toString().contains(UPGRADE_STEP), answer.body()::toString);
+  }
+
   @Test
-  void aCallerThatNamesNoVersionGetsTheFirst() {
-    assertEquals("1", exchangeWith(Map.of()).headers().get(VERSION));
+  void aBatchKeepsTheVersionThatItNames() {
+    HttpWorld.Answer answer = world.request(world.serve(new StubNode()), HttpMethod.POST, "/batch", request ->
+      request.putHeader(VERSION, "2").putHeader("content-type", WireCodec.CONTENT_TYPE).end());
+    assertEquals("200 2", answer.status() + " " + answer.headers().get(VERSION));
   }
 
   @Test
@@ -73,11 +86,14 @@ class WireNegotiationTest {
     assertTrue(answer.body().toString().contains("upgrade the older server first"), answer.body()::toString);
   }
 
-  @Test
-  void aPeerOffersItsNewestVersionAndWritesTheOneThatWasAgreed() {
-    world.peer(serverThatWants(WireVersion.OLDEST).actualPort()).requestVote(HttpWorld.vote(1));
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aPeerSendsNothingToAnOldServerAndNamesItsUpgradeStep(int version) {
+    Throwable failure = HttpWorld.awaitFailure(world.peer(serverThatWants(version).actualPort())
+      .requestVote(HttpWorld.vote(1)));
     assertEquals(String.valueOf(WireVersion.NEWEST), await(offered.future()));
-    assertEquals(WireVersion.OLDEST, await(firstMessage.future()).getByte(0));
+    assertTrue(failure.getMessage().contains(UPGRADE_STEP), failure::getMessage);
+    assertFalse(firstMessage.future().isComplete(), "a message has arrived");
   }
 
   @Test

@@ -25,8 +25,6 @@ final class BatchMutations {
         TrueOutcomes.NAME).by(FloodRun::run),
       edit("The results of a batch go to its first commands", SOURCE, "node/peers/ForwardedBatch",
         "int position = response.first();", "int position = 0;", TrueOutcomes.NAME).by(FloodRun::run),
-      edit("A batch goes to a release that cannot read it", SOURCE, "transport/wire/WireVersion",
-        "return Math.min(newest, NEWEST);", "return NEWEST;", BatchRules.NAME).by(OrderRun::overHttp),
       edit("A batch has urgent commands", SOURCE, "node/commands/CommandForwarder",
         "context.machine().isUrgent(envelope)", "false", BatchRules.NAME).by(OrderRun::overHttp),
       edit("The last command of a batch is not forwarded", SOURCE, "node/commands/CommandForwarder",

@@ -12,8 +12,8 @@ import java.util.List;
 public final class BatchRules {
 
   /**
-   * The name of an invariant: only a server that reads batches gets one, and it has commands of one state machine that
-   * are not urgent. Each command gets one outcome, and a large result shares its response with no other.
+   * The name of an invariant: a batch has commands of one state machine that are not urgent. Each command gets one
+   * outcome, and a large result shares its response with no other.
    */
   public static final String NAME = "well-formed batches";
 
@@ -35,10 +35,9 @@ public final class BatchRules {
     this.batch = batch;
   }
 
-  void checkRequest(SimServer from, boolean toOldRelease) {
+  void checkRequest(SimServer from) {
     server.cluster().coverage().count(BATCHES);
     List<Envelope> commands = batch.commands().stream().map(body -> Envelope.read(body).orElseThrow()).toList();
-    require(!toOldRelease, "has gone to a release that cannot read it");
     require(commands.stream().map(Envelope::machine).distinct().count() == 1, "is for several state machines");
     require(commands.stream().noneMatch(each -> isUrgentFor(from, each)), "has an urgent command");
   }

@@ -56,7 +56,6 @@ final class HttpTransport implements Transport {
 
   @Override
   public SimEnv start(RandomGenerator random, SimClock clock, Runnable afterTask) {
-    host.runOldRelease(cluster.startsOldRelease(server));
     process = host.start(random, clock, afterTask);
     peers = cluster.plant().nodes().httpPeers(process.vertx(), server.options());
     return process;
@@ -65,7 +64,7 @@ final class HttpTransport implements Transport {
   @Override
   public void serve(RaftNode node) {
     SimProcess own = process;
-    RaftEndpoint observed = new ObservedEndpoint(server, node.endpoint(), own::hasEnded, host.hasOldRelease(),
+    RaftEndpoint observed = new ObservedEndpoint(server, node.endpoint(), own::hasEnded,
       () -> cluster.withNeighbours().filter(each -> hostOf(each) == own.caller()).findFirst().orElseThrow());
     RaftNode served = Facade.of(RaftNode.class, new Object() {
       public RaftEndpoint endpoint() {

@@ -19,10 +19,9 @@ import java.util.function.Supplier;
  * Reports the requests that a transport passes to a node, and their answers, to the invariant checks.
  *
  * @param ended  true once the node's process has ended
- * @param old    true if the server has told the others that it reads no batches of commands
  * @param caller the server that has sent the request that is being passed to the node
  */
-record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier ended, boolean old,
+record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier ended,
                         Supplier<SimServer> caller) implements RaftEndpoint, PeerRequestAdapter {
 
   @Override
@@ -59,7 +58,7 @@ record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier end
     if (!foreign) {
       batch.commands().forEach(body -> judges.observeRequest(from, server,
         new CommandRequest(batch.clusterId(), CommandRequest.Kind.COMMAND, body, batch.hops())));
-      judges.observe(server, () -> rules.checkRequest(from, old));
+      judges.observe(server, () -> rules.checkRequest(from));
     }
     return node.commands(batch, response -> {
       judges.observe(server, () -> rules.checkResponse(response));

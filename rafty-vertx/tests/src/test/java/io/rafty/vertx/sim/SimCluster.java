@@ -23,7 +23,6 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
@@ -46,7 +45,6 @@ public final class SimCluster {
   private UnaryOperator<RaftOptions> limits = UnaryOperator.identity();
   private Supplier<StateMachine> machines = Journal::new;
   private boolean unwrapped;
-  private Predicate<SimServer> startsOldRelease = server -> false;
   private LongSupplier diskLatency = () -> 150;
   private Plant plant = Plant.NONE;
   private double late;
@@ -146,25 +144,11 @@ public final class SimCluster {
     return this;
   }
 
-  /**
-   * The same in one of so many seeds, with connections that the seed draws, and in this share of them a proxy.
-   * Each start may be an upgrade or a downgrade, after which the server reads batches of commands or does not.
-   */
+  /** The same in one of so many seeds, with connections that the seed draws, and in this share of them a proxy. */
   public SimCluster overHttpInOneOf(int seeds, double proxies) {
     RandomGenerator random = world.split("transport");
-    startsOldRelease = server -> random.nextInt(4) == 0;
     return random.nextInt(seeds) > 0 ? this : overHttp(new Host.Tuning(random.nextBoolean() ? 128 << 10 : 4 << 20,
       random.nextBoolean() ? 0 : random.nextDouble(0.5), random.nextDouble() < proxies));
-  }
-
-  /** Decides at each start of a server whether its production transport behaves like that of f0f00534. */
-  public SimCluster startingOldRelease(Predicate<SimServer> old) {
-    startsOldRelease = old;
-    return this;
-  }
-
-  boolean startsOldRelease(SimServer server) {
-    return startsOldRelease.test(server);
   }
 
   public Optional<Host.Tuning> http() {

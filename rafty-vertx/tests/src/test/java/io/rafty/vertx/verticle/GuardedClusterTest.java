@@ -256,7 +256,7 @@ class GuardedClusterTest {
       TypedStateMachine.create(Codec.text(), Codec.text(), text -> text));
     await(cluster.vertx.deployVerticle(quiet));
     String exchange = "POST /exchange HTTP/1.1\r\nHost: h\r\nContent-Type: " + BINARY
-      + "\r\nTransfer-Encoding: chunked\r\n\r\n";
+      + "\r\nX-Raft-Version: 3\r\nTransfer-Encoding: chunked\r\n\r\n";
     until("a round in which the machine does not stall", () -> {
       Attack talking = Attack.open(quiet.actualPort());
       talking.socket.write(exchange + "4\r\n\0\0\u0010\0\r\n");

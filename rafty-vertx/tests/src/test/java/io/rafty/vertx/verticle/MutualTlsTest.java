@@ -112,8 +112,7 @@ class MutualTlsTest {
   void clientCertificatesAllowServerRequestsOnlyOnASharedPort() {
     HttpClient holder = callers.client("renewed");
     for (String path : List.of("/exchange", "/appendentries", "/requestvote", "/installsnapshot", "/join")) {
-      int malformed = path.equals("/exchange") ? 200 : 400;
-      assertEquals(malformed, await(callers.ask(holder, clientPort(0), HttpMethod.POST, path, BINARY)), path);
+      assertEquals(400, await(callers.ask(holder, clientPort(0), HttpMethod.POST, path, BINARY)), path);
       assertEquals(404, await(callers.ask(holder, clientPort(1), HttpMethod.POST, path, BINARY)), path);
     }
     cluster.assertUnharmed();

@@ -119,8 +119,7 @@ class TlsTest {
     for (String path : OF_SERVERS) {
       assertEquals(404, await(callers.ask(server, clients, HttpMethod.POST, path, BINARY)), path);
       // the server lets it in, but cannot read its message
-      int malformed = path.equals("/exchange") ? 200 : 400;
-      assertEquals(malformed, await(callers.ask(server, peers, HttpMethod.POST, path, BINARY)), path);
+      assertEquals(400, await(callers.ask(server, peers, HttpMethod.POST, path, BINARY)), path);
     }
     for (String path : List.of("/status", "/members", "/backup")) {
       assertEquals(404, await(callers.ask(server, peers, HttpMethod.GET, path, "text/plain")), path);

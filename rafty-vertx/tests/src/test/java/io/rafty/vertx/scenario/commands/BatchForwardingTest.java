@@ -17,9 +17,7 @@ import io.rafty.vertx.sim.transport.Host;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +35,6 @@ class BatchForwardingTest {
 
   private final SimCluster cluster = SimCluster.of(1).overHttp(Host.Tuning.PLAIN).withoutAppliedMarks();
   private final TrueOutcomes outcomes = new TrueOutcomes(cluster);
-  private final Set<String> old = new HashSet<>();
 
   @AfterEach
   void close() {
@@ -45,8 +42,8 @@ class BatchForwardingTest {
   }
 
   private void start(UnaryOperator<RaftOptions> limits) {
-    cluster.startingOldRelease(server -> old.contains(server.id())).limits(options ->
-      limits.apply(options.setSessionTimeout(0).setPriority(isLeader(options) ? 1 : 0))).start("1", "2", "3");
+    cluster.limits(options -> limits.apply(options.setSessionTimeout(0).setPriority(isLeader(options) ? 1 : 0)))
+      .start("1", "2", "3");
     awaitLeader();
   }
 
@@ -82,20 +79,14 @@ class BatchForwardingTest {
   }
 
   @Test
-  void aLeaderGetsBatchesAfterItsUpgradeAndSingleCommandsAfterItsDowngrade() {
-    old.add("1");
+  void severalCommandsShareABatchAlsoAfterARestartOfTheLeader() {
     start(options -> options);
-    assertEquals(0, batchesFor(COMMANDS));
-
-    old.clear();
-    restartLeader();
     assertEquals(1, batchesFor(COMMANDS));
     assertEquals(1, cluster.coverage().of(BatchRules.SHARED_RESPONSES));
     assertEquals(0, batchesFor(1));
 
-    old.add("1");
     restartLeader();
-    assertEquals(0, batchesFor(COMMANDS));
+    assertEquals(1, batchesFor(COMMANDS));
   }
 
   @Test

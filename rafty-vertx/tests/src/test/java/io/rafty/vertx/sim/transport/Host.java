@@ -39,7 +39,6 @@ public final class Host {
   private Optional<SimProcess> process = Optional.empty();
   private boolean powered = true;
   private int boots;
-  private boolean hasOldRelease;
 
   /**
    * Creates a machine that has power, but no process yet.
@@ -67,16 +66,6 @@ public final class Host {
     powered = true;
     process = Optional.of(new SimProcess(this, world, own, clock, afterTask));
     return process.get();
-  }
-
-  /** Sets whether the process accepts streams like f0f00534, which knows no batches of commands. */
-  public void runOldRelease(boolean old) {
-    hasOldRelease = old;
-  }
-
-  /** See {@link #runOldRelease}. */
-  public boolean hasOldRelease() {
-    return hasOldRelease;
   }
 
   /** Ends the process: its connections are closed, and new connections are refused. */

@@ -1,6 +1,5 @@
 package io.rafty.vertx.sim.transport;
 
-import io.rafty.vertx.internal.transport.wire.WireVersion;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
@@ -104,9 +103,6 @@ final class ServerRequest implements Socket.User {
   public void received(Part part) {
     if (part instanceof Part.Head head) {
       headers = head.headers();
-      if (process.host().hasOldRelease()) {
-        headers.set(WireVersion.HEADER, Integer.toString(WireVersion.BATCHES - 1));
-      }
       RoutingContext context = Facade.of(RoutingContext.class, this, meter);
       process.handle(() -> process.routes().at(head.path()).handle(context));
     } else if (part instanceof Part.Data data) {

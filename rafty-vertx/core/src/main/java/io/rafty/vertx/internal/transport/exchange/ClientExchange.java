@@ -229,7 +229,8 @@ public final class ClientExchange {
       return;
     }
     try {
-      version = WireVersion.agreed(response.getHeader(WireVersion.HEADER));
+      int common = WireVersion.agreed(response.getHeader(WireVersion.HEADER));
+      version = !batch && type.equals(Frames.OF_SERVERS) ? WireVersion.ofServerStream(common) : common;
     } catch (RuntimeException e) {
       broken(e);
       return;

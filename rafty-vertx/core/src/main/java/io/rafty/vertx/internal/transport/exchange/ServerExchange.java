@@ -86,7 +86,7 @@ public final class ServerExchange {
   /**
    * Creates the exchange, but does not agree to it yet.
    *
-   * @throws MalformedMessageException if the sender and this server know no common version
+   * @throws MalformedMessageException if the sender and this server know no common version, or the sender is too old
    */
   public ServerExchange(RoutingContext asked, Kind kind, Service service, WireLimits limits) {
     ContextInternal ofRequest = (ContextInternal) asked.vertx().getOrCreateContext();
@@ -98,7 +98,8 @@ public final class ServerExchange {
     this.client = kind == Kind.CLIENT_STREAM;
     this.batch = kind == Kind.SERVER_BATCH;
     this.limits = limits;
-    this.version = WireVersion.agree(request.getHeader(WireVersion.HEADER));
+    int common = WireVersion.agree(request.getHeader(WireVersion.HEADER));
+    this.version = kind == Kind.SERVER_STREAM ? WireVersion.ofServerStream(common) : common;
     this.frames = new FrameReader(limits.accepted());
     this.share = MemoryLimit.SHARED.open(context, !client, this::stalled);
     this.unread = client ? MemoryLimit.UNREAD.open(context, ConnectionLoad.of(request))
