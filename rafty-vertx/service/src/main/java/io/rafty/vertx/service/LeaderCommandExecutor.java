@@ -484,17 +484,12 @@ final class LeaderCommandExecutor<S, E> {
       new CommandHandlerOutcome.Bug(name + ", scheduled as '" + MessageText.shown(timer.key()) + "',", thrown));
   }
 
-  /** True if a failed timer lacks its mark, and no member would stop at that mark which has not stopped already. */
-  boolean hasMarksToWrite() {
-    return metadata.timerQueue().hasUnmarked() && (metadata.hasMarkedTimers() || handlers.limits().allReadMarks());
-  }
-
   /**
    * Evaluates an entry that has no command. Such an entry stores the positions of the consumers, and carries the next
    * step of a migration. The marks of failed timers come first, in entries of their own.
    */
   CommandHandlerOutcome background(int maxBytes, BooleanSupplier hasTime) {
-    if (hasMarksToWrite()) {
+    if (metadata.timerQueue().hasUnmarked()) {
       return new CommandHandlerOutcome(NO_RESULT, Optional.empty(),
         keepEffects(begin(null), metadata.timerQueue().missingMarks(maxBytes)), Optional.empty());
     }

@@ -144,7 +144,7 @@ final class ServiceMetadata {
   Frozen freeze(String cluster) {
     ServiceMetadata numbers = new ServiceMetadata();
     numbers.format = (raised.isPresent() ? SnapshotLayout.WITH_RAISED_NUMBERS
-      : hasMarkedTimers() ? SnapshotLayout.WITH_FAILED_TIMERS
+      : markedTimers > 0 ? SnapshotLayout.WITH_FAILED_TIMERS
       : positions.isBackfilling() ? SnapshotLayout.WITH_BACKFILL : SnapshotLayout.WITH_POSITIONS).format();
     numbers.version = version;
     numbers.time = time;
@@ -364,10 +364,6 @@ final class ServiceMetadata {
       timerBytes += sign * heapBytes(key, timer.command);
       markedTimers += timer.mark.isPresent() ? sign : 0;
     }
-  }
-
-  boolean hasMarkedTimers() {
-    return markedTimers > 0;
   }
 
   private static long hash(String key, Timer timer) {

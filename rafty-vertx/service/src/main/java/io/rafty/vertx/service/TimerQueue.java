@@ -288,6 +288,6 @@ final class TimerQueue {
     return new TimerStatus(lateMillis, limited.size() + postponed.size(),
       !limited.isEmpty() ? whyLimited : postponed.isEmpty() ? "" : whyPostponed,
       oldestFailed.map(oldest -> new TimerStatus.Failed(threw.size() + timedOut.size(), timedOut.size(),
-        MessageText.shown(oldest.key), hasUnmarked())));
+        MessageText.shown(oldest.key))));
   }
 }

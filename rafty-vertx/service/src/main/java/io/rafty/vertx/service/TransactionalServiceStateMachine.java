@@ -473,12 +473,12 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   @Override
   public PendingBackgroundWork backgroundWork(long clusterMillis) {
     if (metadata.positions().consumers().isEmpty() && migrations.current(metadata) == 0
-      && !evaluator.hasMarksToWrite()) {
+      && !metadata.timerQueue().hasUnmarked()) {
       return PendingBackgroundWork.NONE;
     }
     return new PendingBackgroundWork(consumers.states(metadata), evaluator.migrationState(),
       migrations.isStepDue(metadata, Math.max(clusterMillis, metadata.time()))
-        || !consumers.progress(metadata).isEmpty() || evaluator.hasMarksToWrite());
+        || !consumers.progress(metadata).isEmpty() || metadata.timerQueue().hasUnmarked());
   }
 
   @Override

@@ -178,7 +178,6 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
     DepotModel next = head.copy();
     String writes = ScriptedService.text(outcome);
     if (writes.startsWith("[[\"timerFailed\"")) {
-      assertTrue(limits.allReadMarks(), writes);
       new JsonArray(writes).forEach(mark -> next.marked.add(head.timers.get(((JsonArray) mark).getString(1))));
       assertTrue(next.marked.stream().allMatch(timer -> leader.hasFailed(timer, head)), writes);
       // if the entry is discarded, the server forgets these failures

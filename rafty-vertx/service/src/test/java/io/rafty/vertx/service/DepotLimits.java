@@ -20,7 +20,6 @@ final class DepotLimits implements HandlerLimits, BacklogLimit {
   final boolean hasOwnStatementLimit;
   private final long maxWriteBytes;
   private final long maxBacklogStepBytes;
-  private final boolean allReadMarks;
   Quota quota = Quota.FREE;
   /** How many parts of the backlogs' heap share are full: those of commands, of timers, and of consumers. */
   int fullShares;
@@ -32,7 +31,6 @@ final class DepotLimits implements HandlerLimits, BacklogLimit {
     hasOwnStatementLimit = random.nextBoolean();
     maxWriteBytes = random.nextInt(Depot.MAX_WRITE_BYTES / 2, Depot.MAX_WRITE_BYTES);
     maxBacklogStepBytes = 1L << random.nextInt(7, 13);
-    allReadMarks = random.nextInt(4) > 0;
   }
 
   /** True if a command or a timer must not emit events. */
@@ -44,11 +42,6 @@ final class DepotLimits implements HandlerLimits, BacklogLimit {
   @Override
   public long now() {
     return now;
-  }
-
-  @Override
-  public boolean allReadMarks() {
-    return allReadMarks;
   }
 
   @Override

@@ -52,7 +52,6 @@ class FailedTimerMarksTest {
 
   private static Replica<Shop> planned(Service<Shop, Void> service, String... keys) {
     Replica<Shop> replica = new Replica<>(service);
-    TestLimits.of(replica).allReadMarks = true;
     List.of(keys).forEach(key -> replica.request(new Plan(key, key.equals("later") ? 1_000 : 5)));
     replica.pass(5);
     return replica;
@@ -90,7 +89,7 @@ class FailedTimerMarksTest {
       follower.machine.applyWrites(5, writes.getBytes(), true);
       for (Replica<Shop> replica : List.of(leader, follower, new Replica<>(SHOP).restore(snapshot))) {
         assertEquals(digest, digest(replica));
-        assertEquals(Optional.of(new TimerStatus.Failed(2, 1, "bug", false)), failedTimers(replica));
+        assertEquals(Optional.of(new TimerStatus.Failed(2, 1, "bug")), failedTimers(replica));
         assertEquals(1_000, replica.machine.nextAlarm().orElseThrow().clusterMillis());
         List.of("bug", "slow").forEach(key -> replica.request(new Plan(key, 1_000)));
         assertTrue(replica.snapshot().toString().contains("\"format\":3"));

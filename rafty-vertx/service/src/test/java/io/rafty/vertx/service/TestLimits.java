@@ -13,7 +13,6 @@ final class TestLimits implements HandlerLimits {
   long maxWriteBytes = 1 << 20;
   long headroom = Long.MAX_VALUE;
   long headroomWithReserve = Long.MAX_VALUE;
-  boolean allReadMarks;
   final List<String> ended = new ArrayList<>();
 
   static TestLimits of(Replica<?> server) {
@@ -30,11 +29,6 @@ final class TestLimits implements HandlerLimits {
   @Override
   public long term() {
     return term;
-  }
-
-  @Override
-  public boolean allReadMarks() {
-    return allReadMarks;
   }
 
   @Override

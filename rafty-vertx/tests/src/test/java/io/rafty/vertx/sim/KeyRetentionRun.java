@@ -173,8 +173,7 @@ public final class KeyRetentionRun {
     } else if (outcome.cause() instanceof UnknownOutcomeException && acknowledged.contains(key)) {
       cluster.coverage().count("retries without a result");
     } else if (outcome.cause() instanceof RejectedException why && why.overloadCause().equals(OverloadCause.KEYS)) {
-      cluster.coverage().count(cluster.leader().filter(SmallTables::keepsDigests).isPresent()
-        ? "keys rejected for the heap" : "keys rejected before the switch");
+      cluster.coverage().count("keys rejected for the heap");
     }
   }
 

@@ -6,21 +6,16 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.internal.memory.HeapUsage;
 import io.rafty.vertx.internal.node.Env;
-import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
-import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 
 /** Gives each node a small session table and a heap. It uses reflection, because the nodes may be mutated classes. */
@@ -33,8 +28,6 @@ public final class SmallTables implements ChangedEnv {
   private static final long ANSWER_BYTES = 300;
   private static final String TABLE = "context.machine.table";
 
-  /** The servers that report their formats as f0f00534 does. */
-  public final Set<String> old = new HashSet<>();
   private final Nodes nodes;
   private final Function<String, HeapUsage> heaps;
 
@@ -62,19 +55,6 @@ public final class SmallTables implements ChangedEnv {
       throw new IllegalStateException(e);
     }
     return node;
-  }
-
-  @Override
-  @SuppressWarnings("unchecked")
-  public <T> T response(String from, String to, Object request, T message) {
-    if ((old.contains(from) || old.contains(to)) && request instanceof CommandRequest asked
-      && asked.kind() == CommandRequest.Kind.INSPECT && message instanceof CommandResponse response
-      && response.outcome() == CommandResponse.Outcome.RESULT) {
-      JsonObject report = response.result().toJsonObject();
-      report.remove("formatLevel");
-      return (T) CommandResponse.result(report.toBuffer());
-    }
-    return message;
   }
 
   private static Object value(Object root, String path) {

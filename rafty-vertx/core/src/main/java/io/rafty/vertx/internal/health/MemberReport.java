@@ -36,14 +36,8 @@ import java.util.stream.Stream;
  */
 public final class MemberReport {
 
-  /** The format level that adds the scoped idempotency keys of users. */
-  public static final int SCOPED_KEYS = 1;
-  /** The format level that adds the mark of a failed timer. */
-  public static final int FAILED_TIMERS = 2;
-  /** The format level that adds the digests of evicted idempotency keys. */
-  public static final int KEY_DIGESTS = 3;
-  /** The format level of this release. */
-  public static final int FORMAT_LEVEL = KEY_DIGESTS;
+  /** The format level of this release. A leader of 21e07575 takes a member with a lower level for an old server. */
+  public static final int FORMAT_LEVEL = 3;
 
   /** A report without any field. */
   public static final MemberReport NONE = read(new JsonObject());
@@ -309,7 +303,7 @@ public final class MemberReport {
     return text(json, "version");
   }
 
-  /** The member's library reads the formats up to this level, which is 0 in release f0f00534. */
+  /** The member's library reads the formats up to this level. */
   public int formatLevel() {
     return integer(json, "formatLevel").orElse(0);
   }

@@ -44,7 +44,7 @@ public final class Envelope implements EntryPayload {
 
   /**
    * Until the leader stamps an envelope with a key, its time says how the sender has chosen the key: see {@link
-   * KeyScopes}. A release without these marks sends 0, and overwrites them as a leader.
+   * KeyScopes}. A leader of release 21e07575 may answer a key without either mark as expired.
    */
   private static final long FINAL_KEY = 1;
   private static final long KEY_UNTIL_SCOPED = 2;
@@ -226,11 +226,6 @@ public final class Envelope implements EntryPayload {
 
   public boolean isKeyed() {
     return kind == KEYED;
-  }
-
-  /** True if the key of this envelope, which no leader has stamped yet, may be a user's key without its scope. */
-  public boolean mayLackScope() {
-    return kind == KEYED && time != FINAL_KEY;
   }
 
   /** True if the sender has chosen the unscoped key because it does not know that the cluster scopes keys. */

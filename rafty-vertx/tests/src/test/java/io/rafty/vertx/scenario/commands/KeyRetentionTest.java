@@ -51,8 +51,6 @@ public class KeyRetentionTest {
   private final Map<String, HeapUsage> heaps = new HashMap<>();
   private SmallTables tables = new SmallTables(Nodes.PLAIN, this::heapOf);
   private SimCluster cluster;
-  /** The server that gets the requests. */
-  private String entrance = "1";
   private int keys;
 
   /** Runs one of these tests on the nodes of a planted bug, and reports its failure as a violation. */
@@ -86,7 +84,7 @@ public class KeyRetentionTest {
   }
 
   private Future<Buffer> request(String key) {
-    return cluster.server(entrance).node().request(key, Buffer.buffer(key));
+    return cluster.server("1").node().request(key, Buffer.buffer(key));
   }
 
   /** Sends new keys one after the other, and returns how many have succeeded. */
@@ -128,8 +126,8 @@ public class KeyRetentionTest {
   void aRunUnderFaultsReachesEachLimit() {
     Coverage run = KeyRetentionRun.play(1, Plant.NONE);
 
-    for (String event : List.of("retries without a result", "keys rejected before the switch",
-      "keys rejected for the heap", "comparisons with digests", "commands without a key")) {
+    for (String event : List.of("retries without a result", "keys rejected for the heap", "comparisons with digests",
+      "commands without a key")) {
       assertTrue(run.of(event) > 0, event);
     }
   }
@@ -150,7 +148,7 @@ public class KeyRetentionTest {
   }
 
   @Test
-  void aBurstThatOvertakesTheSwitchWaitsForIt() {
+  public void aBurstThatOvertakesTheSwitchWaitsForIt() {
     cluster = start("1", "2", "3");
 
     finish(Future.all(IntStream.range(0, 5 * SESSIONS).mapToObj(i -> request("key-" + i)).toList()));
@@ -160,110 +158,50 @@ public class KeyRetentionTest {
   }
 
   @Test
-  void whileAMemberIsSilentAFullTableRejectsNewKeysAndEvictsNone() {
+  public void aBurstOfSessionsThatOvertakesTheSwitchEvictsNoKey() {
+    cluster = start("1", "2", "3");
+    sendNewKeys(1);
+
+    finish(Future.join(IntStream.range(0, 2 * SESSIONS).mapToObj(i -> beginSession("client-" + i)).toList()));
+
+    finish(request("key-0"));
+    assertEquals(1, Collections.frequency(cluster.journal("1"), "key-0"));
+  }
+
+  @Test
+  void digestsAreTurnedOnAlthoughAMemberIsSilent() {
     cluster = start("1", "2", "3");
     cluster.server("3").kill();
 
-    assertEquals(SESSIONS - 1, sendNewKeys(SESSIONS + 10));
-    assertTrue(rejectionOfANewKey().contains("the members [3]"));
-    assertTrue(finish(beginSession("first")).succeeded(), "a place is reserved for sessions");
-    assertEquals(OverloadCause.KEYS, ((RejectedException) finish(beginSession("second")).cause()).overloadCause());
-    assertEquals("99", finish(request("key-98")).result().toString());
-    finish(request("key-0"));
-    assertEquals(1, Collections.frequency(cluster.journal("1"), "key-0"));
+    assertEquals(3 * SESSIONS, sendNewKeys(3 * SESSIONS));
+    assertOnlyTheDigestIsLeft("key-0");
 
     cluster.server("3").start();
     cluster.run(5_000);
-    assertEquals(SESSIONS, sendNewKeys(SESSIONS));
+    assertTrue(cluster.servers().stream().allMatch(SmallTables::hasDigests));
   }
 
   private Future<Buffer> beginSession(String name) {
-    SimServer server = cluster.server(entrance);
+    SimServer server = cluster.server("1");
     return server.node().endpoint()
       .request("", new ClientCommand(name, 1, 1, server.state().lastApplied(), Buffer.buffer(name)));
   }
 
   @Test
-  void sessionsEvictEachOtherWhileAMemberIsSilent() {
-    cluster = start("1", "2", "3");
-    cluster.server("3").kill();
-
-    IntStream.range(0, 2 * SESSIONS).forEach(i -> assertTrue(finish(beginSession("client-" + i)).succeeded()));
-  }
-
-  @Test
   public void aKeyOnItsWayThroughTheLogCountsAsKnown() {
     cluster = start("1", "2", "3");
-    cluster.server("3").kill();
-    sendNewKeys(SESSIONS - 2);
-    cluster.run(5_000);
+    sendNewKeys(2 * SESSIONS);
+    cluster.servers().forEach(server -> server.disk().stall(true));
+    Future<Buffer> first = request("last");
+    cluster.run(10);
+    heaps.get("1").addDigests(HeapShare.KEY_DIGESTS.of(heaps.get("1").heap()));
 
-    List<Future<Buffer>> requests = List.of(request("last"), request("last"), request("too-many"));
+    List<Future<Buffer>> requests = List.of(first, request("last"), request("too-many"));
+    cluster.run(10);
+    cluster.servers().forEach(server -> server.disk().stall(false));
     finish(Future.join(requests));
 
     assertEquals(List.of(true, true, false), requests.stream().map(Future::succeeded).toList());
-  }
-
-  @Test
-  void aFullTableWithoutDigestsRecoversWhenItsKeysExpire() {
-    cluster = start("1", "2", "3");
-    cluster.server("3").kill();
-    sendNewKeys(SESSIONS);
-    cluster.run(TIMEOUT - 20_000);
-    rejectionOfANewKey();
-
-    cluster.run(25_000);
-
-    assertEquals(SESSIONS - 1, sendNewKeys(SESSIONS - 1));
-  }
-
-  @Test
-  public void keysAreEvictedAsBeforeUntilAnOldMemberIsUpgraded() {
-    tables.old.add("3");
-    cluster = start("1", "2", "3");
-    assertEquals(2 * SESSIONS, sendNewKeys(2 * SESSIONS));
-
-    cluster.server("3").kill();
-    cluster.run(10_000);
-    assertEquals(SESSIONS, sendNewKeys(SESSIONS), "while it restarts");
-    assertFalse(SmallTables.keepsDigests(cluster.server("1")));
-
-    tables.old.clear();
-    cluster.server("3").start();
-    cluster.run(5_000);
-    assertTrue(cluster.servers().stream().allMatch(SmallTables::keepsDigests));
-  }
-
-  /** A rolling upgrade ends with the leader, so its successor cannot ask it any more. */
-  @Test
-  public void keysAreAcceptedWhileTheLastOldMemberRestartsAfterLeading() {
-    tables.old.add("1");
-    cluster = start("1", "2", "3");
-    sendNewKeys(2 * SESSIONS);
-    cluster.run(5_000);
-
-    cluster.server("1").kill();
-    entrance = "2";
-
-    assertEquals(SESSIONS, sendNewKeys(SESSIONS));
-    assertTrue(finish(beginSession("client")).succeeded());
-  }
-
-  @Test
-  void aMemberThatWasUpgradedDoesNotCountAsOldUnderTheNextLeader() {
-    tables.old.add("1");
-    cluster = start("1", "2", "3", "4", "5");
-    sendNewKeys(2 * SESSIONS);
-    cluster.server("5").kill();
-    tables.old.clear();
-    cluster.run(10_000);
-    cluster.server("5").start();
-    cluster.server("1").kill();
-    entrance = "2";
-    cluster.runUntil("a leader", 60_000, () -> cluster.leader().isPresent());
-    cluster.run(10_000);
-
-    assertTrue(rejectionOfANewKey().contains("the members [1]"));
   }
 
   @Test

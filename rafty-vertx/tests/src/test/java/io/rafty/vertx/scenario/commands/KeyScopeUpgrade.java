@@ -1,5 +1,6 @@
 package io.rafty.vertx.scenario.commands;
 
+import io.rafty.vertx.Internals;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.internal.node.NodeContext;
@@ -9,7 +10,6 @@ import io.rafty.vertx.internal.session.KeyScopes;
 import io.rafty.vertx.internal.session.SessionId;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.ScopedCommand;
 import io.rafty.vertx.sim.Plant;
@@ -18,17 +18,15 @@ import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A cluster whose servers treat keys as f0f00534 does, until they are upgraded. Such a server sends a user's key
- * without its scope or a mark, does not report that it can scope keys, and never announces that they are scoped.
+ * A cluster whose data has no announcement that keys are scoped. Its old servers never write one, like leaders of
+ * 21e07575 that wait for a member which is down. They obey an announcement once they have applied it.
  */
 final class KeyScopeUpgrade implements Plant {
 
@@ -57,37 +55,29 @@ final class KeyScopeUpgrade implements Plant {
     return announcer.future();
   }
 
-  boolean isOld(SimServer server) {
-    return old.contains(server.id());
-  }
-
-  /** Restarts a server with the current release, or with the old one. */
-  void restart(SimServer server, boolean asOld) {
+  /** Restarts a server with the current release. */
+  void upgrade(SimServer server) {
     server.kill();
-    if (asOld) {
-      old.add(server.id());
-    } else {
-      old.remove(server.id());
-    }
+    old.remove(server.id());
     server.start();
   }
 
-  /** Sends a command of a user, as the release of that server does. */
+  /** Sends a command of a user. */
   Future<Buffer> send(SimServer server, String user, String key, OptionalLong since, String command) {
-    RaftNode node = server.node();
-    Buffer bytes = Buffer.buffer(command);
-    if (isOld(server)) {
-      return since.isEmpty() ? node.request(key, bytes) : node.request(key, since.getAsLong(), bytes);
-    }
-    return node.endpoint().request("", new ScopedCommand(key, user + "/" + key, since, true, bytes));
+    return server.node().endpoint()
+      .request("", new ScopedCommand(key, user + "/" + key, since, true, Buffer.buffer(command)));
   }
 
-  /** The message with which an old server would forward a command now. */
-  CommandRequest forwardedBy(SimServer server, String key, OptionalLong since, String command) {
-    Envelope envelope = new Envelope.Writer().keyed(SessionId.ofKey(key), since.orElse(server.state().lastApplied()),
-      sessionTimeout, Buffer.buffer(command));
+  /** The message with which a server would forward a user's command now. */
+  CommandRequest forwardedBy(SimServer server, String user, String key, OptionalLong since, String command) {
+    Envelope envelope = scopesOf(server).envelope(new Envelope.Writer(), SessionId.ofKey(user + "/" + key),
+      SessionId.ofKey(key), since.orElse(server.state().lastApplied()), sessionTimeout, Buffer.buffer(command));
     return new CommandRequest(server.state().configuration().clusterId(), CommandRequest.Kind.COMMAND,
-      envelope.stamp(0).toBuffer(), 1);
+      envelope.toBuffer(), 1);
+  }
+
+  private static KeyScopes scopesOf(SimServer server) {
+    return ((NodeContext) Internals.get(server.node(), "context")).machine().commandCheck().keyScopes();
   }
 
   /** From now on, the server stores new entries, but no leader tells it that they are committed. */
@@ -95,14 +85,9 @@ final class KeyScopeUpgrade implements Plant {
     uninformed.add(server.id());
   }
 
-  /** Leaves the server as if it had restored a snapshot that the old release has taken after a rollback. */
+  /** Leaves the server as if it had restored a snapshot that a release without scopes has taken after a rollback. */
   void forgetAnnouncement(SimServer server) {
-    KeyScopes scopes = ((NodeContext) field(server.node(), "context")).machine().commandCheck().keyScopes();
-    try {
-      accessible(scopes, "from").set(scopes, OptionalLong.empty());
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e);
-    }
+    set(scopesOf(server), "from", OptionalLong.empty());
   }
 
   @Override
@@ -117,40 +102,24 @@ final class KeyScopeUpgrade implements Plant {
         append.prevLogIndex(), append.prevLogTerm(), append.entries(), 0, append.timeoutNow(), append.timeoutFactor());
     }
     if (old.contains(from) && message instanceof RequestVote && cluster.server(from).running()) {
-      ((Optional<?>) field(cluster.server(from).node(), "loop"))
-        .ifPresent(loop -> ((RaftCore) field(loop, "core")).appliedState().openWith(Buffer.buffer()));
-    }
-    if (old.contains(from) && message instanceof CommandRequest command && command.hops() == 1
-      && command.kind() == CommandRequest.Kind.COMMAND) {
-      Envelope envelope = Envelope.read(command.body()).orElseThrow();
-      return envelope.isKeyedUntilScoped() ? message
-        : (T) new CommandRequest(command.clusterId(), command.kind(), envelope.stamp(0).toBuffer(), command.hops());
+      preventAnnouncement(cluster.server(from).node());
     }
     return message;
   }
 
-  @Override
-  @SuppressWarnings("unchecked")
-  public <T> T response(String from, String to, Object request, T message) {
-    if ((old.contains(from) || old.contains(to)) && request instanceof CommandRequest asked
-      && asked.kind() == CommandRequest.Kind.INSPECT && message instanceof CommandResponse response
-      && response.outcome() == CommandResponse.Outcome.RESULT) {
-      JsonObject report = response.result().toJsonObject();
-      report.remove("formatLevel");
-      return (T) CommandResponse.result(report.toBuffer());
+  /** Called for a candidate, so it takes effect before that server leads. */
+  private static void preventAnnouncement(RaftNode node) {
+    if (Internals.get(node, "loop.core") instanceof RaftCore core) {
+      core.appliedState().openWith(Buffer.buffer());
+      set(Internals.get(node, "loop.applier.keyScopes.survey"), "next", Long.MAX_VALUE);
     }
-    return message;
   }
 
-  private static Field accessible(Object owner, String name) throws NoSuchFieldException {
-    Field field = owner.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return field;
-  }
-
-  private static Object field(Object owner, String name) {
+  private static void set(Object owner, String name, Object value) {
     try {
-      return accessible(owner, name).get(owner);
+      Field field = owner.getClass().getDeclaredField(name);
+      field.setAccessible(true);
+      field.set(owner, value);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }

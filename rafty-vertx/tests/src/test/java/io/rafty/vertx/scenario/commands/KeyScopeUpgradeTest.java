@@ -1,6 +1,7 @@
 package io.rafty.vertx.scenario.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Users retry their keys on any server, while the cluster is upgraded from a release that does not scope them. */
+/** Users retry their keys on any server, while a cluster whose keys had no scopes begins to scope them. */
 @Simulated
 class KeyScopeUpgradeTest {
 
@@ -61,17 +62,13 @@ class KeyScopeUpgradeTest {
     start(seed, expires ? 2_000 : TEN_MINUTES, seed % 4 == 0 ? List.of("1", "2", "3", "4", "w") : THREE);
     List<SimServer> order = new ArrayList<>(cluster.servers());
     Collections.shuffle(order, random);
-    SimServer last = order.remove(0);
-    for (int restarts = 0; restarts < 4; restarts++) {
-      upgrade.restart(order.get(random.nextInt(order.size())), random.nextInt(3) == 0);
-      retryUnderFaults(30, expires);
-    }
-    for (SimServer server : order) {
-      upgrade.restart(server, false);
-      retryUnderFaults(30, expires);
-    }
+    retryUnderFaults(120, expires);
+    assertFalse(upgrade.announcer().isComplete());
     upgrade.announcer().onSuccess(leader -> cluster.world().after(0, () -> raceWithAnnouncement(leader, expires)));
-    upgrade.restart(last, false);
+    for (SimServer server : order) {
+      upgrade.upgrade(server);
+      retryUnderFaults(30, expires);
+    }
     retryUnderFaults(300, expires);
     cluster.heal();
     cluster.run(20_000);
@@ -117,9 +114,9 @@ class KeyScopeUpgradeTest {
   private void attempt(SimServer server, int number) {
     String key = "key-" + number;
     OptionalLong since = sinceByKey.get(number);
-    if (upgrade.isOld(server) && number % 5 == 0) {
-      // the message stays in the network for so long that it may arrive after the upgrade
-      CommandRequest late = upgrade.forwardedBy(server, key, since, key);
+    if (!server.witness() && number % 5 == 0) {
+      // the message stays in the network for so long that it may arrive after the announcement
+      CommandRequest late = upgrade.forwardedBy(server, "ann", key, since, key);
       cluster.world().after(random.nextInt(8_000_000),
         () -> cluster.leader().ifPresent(leader -> leader.node().endpoint().command(late)));
     } else {
@@ -157,25 +154,28 @@ class KeyScopeUpgradeTest {
   }
 
   @Test
-  void keysStayUnscopedWhileAMemberIsSilent() {
+  void keysAreScopedAlthoughAMemberIsSilent() {
     start(1, TEN_MINUTES, THREE);
+    final Buffer first = cluster.await(upgrade.send(cluster.server("3"), "ann", "k", NO_INDEX, "pay"));
     cluster.server("3").kill();
-    upgrade.restart(cluster.server("1"), false);
-    upgrade.restart(cluster.server("2"), false);
+    upgrade.upgrade(cluster.server("1"));
+    upgrade.upgrade(cluster.server("2"));
     cluster.run(20_000);
-    Buffer first = cluster.await(upgrade.send(cluster.server("1"), "ann", "k", NO_INDEX, "pay"));
+    Buffer ofAnn = cluster.await(upgrade.send(cluster.server("1"), "ann", "new", NO_INDEX, "order"));
+    cluster.await(upgrade.send(cluster.server("2"), "bob", "new", NO_INDEX, "order"));
 
     cluster.server("3").start();
     cluster.run(5_000);
 
+    assertEquals(ofAnn, cluster.await(upgrade.send(cluster.server("3"), "ann", "new", NO_INDEX, "order")));
     assertEquals(first, cluster.await(upgrade.send(cluster.server("3"), "ann", "k", NO_INDEX, "pay")));
-    assertEquals(List.of("pay"), cluster.journal("1"));
+    assertEquals(List.of("pay", "order", "order"), cluster.journal("1"));
   }
 
   @Test
   void theUpgradeDoesNotExpireTheIndexOfACallerWithoutAUser() {
     start(1, TEN_MINUTES, THREE);
-    cluster.servers().forEach(server -> upgrade.restart(server, false));
+    cluster.servers().forEach(upgrade::upgrade);
     cluster.run(10_000);
     assertSeparateKeys();
 
@@ -185,7 +185,7 @@ class KeyScopeUpgradeTest {
   @Test
   void anUpgradedWitnessRejectsTheKeysOfUsers() {
     start(1, TEN_MINUTES, List.of("1", "2", "w"));
-    cluster.servers().forEach(server -> upgrade.restart(server, false));
+    cluster.servers().forEach(upgrade::upgrade);
     cluster.run(10_000);
 
     Future<Buffer> outcome = upgrade.send(cluster.server("w"), "ann", "k", NO_INDEX, "pay");
@@ -197,7 +197,7 @@ class KeyScopeUpgradeTest {
   @Test
   void aServerThatHasLostTheAnnouncementLearnsItAgain() {
     start(1, TEN_MINUTES, THREE);
-    cluster.servers().forEach(server -> upgrade.restart(server, false));
+    cluster.servers().forEach(upgrade::upgrade);
     cluster.run(10_000);
     SimServer leader = cluster.leader().orElseThrow();
     SimServer follower = cluster.servers().stream().filter(server -> server != leader).findFirst().orElseThrow();
@@ -213,14 +213,12 @@ class KeyScopeUpgradeTest {
   @Test
   void aNewLeaderAppliesItsLogBeforeItAcceptsAnUnscopedKey() {
     start(1, TEN_MINUTES, THREE);
-    upgrade.restart(cluster.server("1"), false);
-    upgrade.restart(cluster.server("2"), false);
-    cluster.server("3").kill();
+    SimServer leader = cluster.server("1");
+    SimServer successor = cluster.server("2");
+    upgrade.upgrade(leader);
     cluster.run(10_000);
-    SimServer leader = cluster.leader().orElseThrow();
-    SimServer successor = cluster.server(leader.id().equals("1") ? "2" : "1");
     upgrade.hideCommitsFrom(successor);
-    upgrade.restart(cluster.server("3"), false);
+    cluster.await(leader.node().transferLeadership(leader.id()));
     cluster.run(10_000);
     assertTrue(upgrade.announcer().succeeded());
     Buffer first = cluster.await(upgrade.send(leader, "ann", "k", NO_INDEX, "pay"));

@@ -36,14 +36,8 @@ class FailedTimerDaysTest {
     RandomGenerator dice = cluster.world().split("seats");
     cluster.limits(options -> options.setSessionTimeout(600_000)
       .setSnapshots(new SnapshotOptions().setLogBytes(2_000)));
-    seats.old.addAll(IDS);
     cluster.start("a", "b", "c").run(5_000);
-    int upgradeAt = dice.nextInt(ROUNDS / 2);
     for (int round = 0; round < ROUNDS; round++) {
-      if (round == upgradeAt) {
-        assertFalse(seats.hasSentMark());
-        seats.old.clear();
-      }
       act(seats, cluster.server(IDS.get(dice.nextInt(IDS.size()))), dice);
       cluster.run(dice.nextBoolean() ? dice.nextInt(10) : dice.nextInt(1_500));
     }

@@ -103,37 +103,12 @@ class FailedTimersTest {
   }
 
   @Test
-  void noMarkIsWrittenUntilAllMembersCanReadIt() {
-    seats.old.add("c");
+  void theMarkIsWrittenAlthoughAMemberIsDown() {
     start();
-    hold(1, Kind.THROWS);
-    hold(2, Kind.LOOPS);
-    cluster.run(60_000);
-    assertEquals(2, seats.failures.size());
-    assertTrue(seats.condition().contains("(2, "), seats.condition());
     cluster.server("c").kill();
-    cluster.run(60_000);
-    assertFalse(seats.hasSentMark(), "a silent member may run an earlier release");
-
-    seats.old.clear();
-    cluster.server("c").start();
-    cluster.run(10_000);
-    assertTrue(seats.hasSentMark());
-    assertEquals(2, seats.failures.size());
-  }
-
-  @Test
-  void aMemberThatWasDowngradedSinceTheLastMarkIsAskedAgain() {
-    start();
     hold(1, Kind.THROWS);
-    seats.request(new Cancel(1));
-    cluster.run(1_000);
-    seats.old.add("c");
-    long cancelled = seats.leader().state().lastApplied();
-    hold(2, Kind.THROWS);
-    assertTrue(seats.leader().durableEntries().stream()
-      .noneMatch(entry -> entry.index() > cancelled && entry.data().toString().contains("timerFailed")));
-    assertTrue(seats.condition().contains("'seat 2'"), seats.condition());
+    assertTrue(seats.hasSentMark());
+    assertEquals(1, seats.failures.size());
   }
 
   @Test

@@ -3,8 +3,6 @@ package io.rafty.vertx.scenario.service;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.service.Cell;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
@@ -14,13 +12,10 @@ import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** A simulated cluster whose timers release seats, and fail until a fix is deployed. */
@@ -58,8 +53,6 @@ final class Seats implements Plant {
   final SimCluster cluster;
   /** The kind of each run of a handler that has failed. */
   final List<Kind> failures = new ArrayList<>();
-  /** The servers that report their formats as f0f00534 does. */
-  final Set<String> old = new HashSet<>();
   private final Service<Hall, Void> client = service(true);
   private boolean isFixed;
   private boolean hasSentMark;
@@ -171,18 +164,6 @@ final class Seats implements Plant {
   public <T> T request(String from, String to, T message) {
     hasSentMark = hasSentMark || (message instanceof AppendEntries append
       && append.entries().stream().anyMatch(entry -> entry.data().toString().contains("timerFailed")));
-    return message;
-  }
-
-  @Override
-  @SuppressWarnings("unchecked")
-  public <T> T response(String from, String to, Object request, T message) {
-    if (old.contains(from) && request instanceof CommandRequest asked && asked.kind() == CommandRequest.Kind.INSPECT
-      && message instanceof CommandResponse response && response.outcome() == CommandResponse.Outcome.RESULT) {
-      JsonObject report = response.result().toJsonObject();
-      report.remove("formatLevel");
-      return (T) CommandResponse.result(report.toBuffer());
-    }
     return message;
   }
 }

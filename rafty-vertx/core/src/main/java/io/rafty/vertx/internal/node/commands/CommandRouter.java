@@ -38,7 +38,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -340,8 +339,8 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     batch.postponeWhile(starting);
   }
 
-  /** Sets the check with which this leader refuses or rejects a command that {@link Envelope#mayLackScope}. */
-  public void checkUnscopedKeysWith(Function<Envelope, Optional<Answer>> check) {
+  /** Sets the check with which this leader rejects a command that {@link Envelope#isKeyedUntilScoped}. */
+  public void checkUnscopedKeysWith(Runnable check) {
     batch.checkUnscopedKeysWith(check);
   }
 

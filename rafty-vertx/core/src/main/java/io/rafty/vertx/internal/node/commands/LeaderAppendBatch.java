@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 
 /**
  * The commands that a leader appends to its log in one turn. Whether a command is admitted depends on the commands that
@@ -35,7 +34,7 @@ public final class LeaderAppendBatch {
   private final StateQuota quota;
   private final CommandSequencer sequencer;
   private BooleanSupplier postponed = () -> false;
-  private Function<Envelope, Optional<Answer>> unscopedKeyCheck = any -> Optional.empty();
+  private Runnable unscopedKeyCheck = () -> { };
   private List<Envelope> admitted = List.of();
   /**
    * The rejections, which are delivered only after the batch has ended, because a caller may react to a rejection at
@@ -64,7 +63,7 @@ public final class LeaderAppendBatch {
     postponed = starting;
   }
 
-  void checkUnscopedKeysWith(Function<Envelope, Optional<Answer>> check) {
+  void checkUnscopedKeysWith(Runnable check) {
     unscopedKeyCheck = check;
   }
 
@@ -151,9 +150,8 @@ public final class LeaderAppendBatch {
       throw new RejectedException(Reason.NO_LEADER, "the leader is still asking the members for their versions: retry"
         + " a little later");
     }
-    Optional<Answer> unscoped = envelope.mayLackScope() ? unscopedKeyCheck.apply(envelope) : Optional.empty();
-    if (unscoped.isPresent()) {
-      return unscoped;
+    if (envelope.isKeyedUntilScoped()) {
+      unscopedKeyCheck.run();
     }
     Optional<Answer> refusal = machine.commandCheck().refusal(envelope);
     if (refusal.isPresent() && core.appliedState().failedAt() > 0) {

@@ -14,18 +14,15 @@ import io.rafty.vertx.internal.session.Answer;
 import io.rafty.vertx.internal.session.Envelope;
 import io.rafty.vertx.internal.session.SessionId;
 import io.rafty.vertx.internal.session.SessionTable;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * Lets a leader accept only the idempotency keys that the cluster can remember for their whole timeout. If the {@link
- * SessionTable} keeps digests, they must fit into the heap of each voter. Until then, no key may be evicted, unless
- * that cannot be avoided because a member runs an earlier release.
+ * SessionTable} keeps digests, they must fit into the heap of each voter. Until then, no key may be evicted.
  */
 public final class KeyQuota {
 
@@ -41,11 +38,6 @@ public final class KeyQuota {
   /** The keys in this leader's entries that may not be applied yet, with their last index, in the order of the log. */
   private final Map<SessionId, Long> appended = new LinkedHashMap<>();
   private long appendedTerm;
-  /** The members whose last response to this server shows that they cannot keep digests. */
-  private final Set<String> oldMembers = new HashSet<>();
-  /** The members that were silent in the last survey, which has ended in {@link #surveyedTerm}. */
-  private List<String> silentMembers = List.of();
-  private long surveyedTerm;
   private long votersUpdatedAt = Long.MIN_VALUE;
   private long own;
   private String lastRejection = "";
@@ -60,15 +52,9 @@ public final class KeyQuota {
 
   /** Counts this node's digests toward the share of its process. Called after entries were applied. */
   void count(boolean hasStopped) {
-    SessionTable table = context.machine().sessions();
-    long bytes = hasStopped ? 0 : table.digestBytes();
+    long bytes = hasStopped ? 0 : context.machine().sessions().digestBytes();
     heap.addDigests(bytes - own);
     own = bytes;
-    if (!table.isHalfFull()) {
-      // the surveys have ended, so their results would become outdated
-      oldMembers.clear();
-      silentMembers = List.of();
-    }
     forgetApplied();
   }
 
@@ -85,14 +71,6 @@ public final class KeyQuota {
   /** Why this server has recently rejected keys; empty if it has not. */
   String recentRejection(long now) {
     return now - lastRejectionAt < CONDITION_MILLIS ? lastRejection : "";
-  }
-
-  /** Takes the ids of the members that cannot keep digests, and of the silent ones, whose last response still holds. */
-  public void surveyed(List<String> old, List<String> silent) {
-    oldMembers.retainAll(silent);
-    oldMembers.addAll(old);
-    silentMembers = silent;
-    surveyedTerm = core.term();
   }
 
   /** Called for each entry that this leader makes of a command. */
@@ -135,8 +113,7 @@ public final class KeyQuota {
         // each renewal may copy the digest, so retries alone could fill the heap
         return voters.headroom(1) > 0 ? Optional.empty() : Optional.of(Answer.FORGOTTEN);
       } else if (!appended.containsKey(command.session())) {
-        throw rejection(hasOpenedTerm(), "their digests have filled their share of the heap on server '"
-          + voters.fullest() + "'. Retry later, give the servers a larger heap, or lower sessionTimeout");
+        throw hasOpenedTerm() ? heapIsFull() : stillMakingRoom();
       }
     }
     return Optional.empty();
@@ -145,10 +122,8 @@ public final class KeyQuota {
   private void requireNoEviction(SessionTable table, Envelope command) {
     boolean endangersKey = command.isKeyed() ? !appended.containsKey(command.session())
       : table.hasKeys() || !appended.isEmpty() || !hasOpenedTerm();
-    if (endangersKey && oldMembers.isEmpty()) {
-      throw rejection(surveyedTerm == core.term() && !silentMembers.isEmpty(), "it needs a new format for more than "
-        + table.capacity() + " keys and sessions, and cannot ask the members " + silentMembers + " whether they read"
-        + " it. Start or remove these members");
+    if (endangersKey) {
+      throw stillMakingRoom();
     }
   }
 
@@ -165,12 +140,16 @@ public final class KeyQuota {
     return context.machine().commandCheck().hasOpened(core.term());
   }
 
-  private RejectedException rejection(boolean isCertain, String why) {
-    if (!isCertain) {
-      return new RejectedException(Reason.NO_LEADER, "the leader is still making room for idempotency keys: retry a"
-        + " little later");
-    }
-    lastRejection = "the cluster cannot remember more idempotency keys: " + why;
+  /** Senders retry this rejection by themselves. */
+  private static RejectedException stillMakingRoom() {
+    return new RejectedException(Reason.NO_LEADER, "the leader is still making room for idempotency keys: retry a"
+      + " little later");
+  }
+
+  private RejectedException heapIsFull() {
+    lastRejection = "the cluster cannot remember more idempotency keys: their digests have filled their share of the"
+      + " heap on server '" + voters.fullest() + "'. Retry later, give the servers a larger heap, or lower"
+      + " sessionTimeout";
     lastRejectionAt = context.now();
     return RejectedException.overloaded(OverloadCause.KEYS, lastRejection);
   }

@@ -110,7 +110,7 @@ public final class Applier implements NodeLoopParticipant {
     this.alarms = new AlarmScheduler(context, core, commands);
     this.survey = new StateMachineUpgradeDetector(context, core, participant, inspection);
     this.keyScopes = new KeyScopeSwitch(context, core, inspection);
-    this.keyDigests = new KeyDigestSwitch(context, core, commands, inspection, quota.keys());
+    this.keyDigests = new KeyDigestSwitch(context, core, commands, inspection);
     this.feed = new WaitingEventReaders(context, core, commands, reads);
     this.quota = quota;
     this.participant = participant;
@@ -118,7 +118,7 @@ public final class Applier implements NodeLoopParticipant {
     this.applyOne = context.machine()::apply;
     this.batchEnds = (run, index) -> failedMachine.parts(index) || digests.dueBefore(run, index);
     commands.postponeWhile(survey::isStarting);
-    commands.checkUnscopedKeysWith(keyScopes::refusal);
+    commands.checkUnscopedKeysWith(keyScopes::requireUnscoped);
     context.machine().onPassedOver(core.appliedState().skipped()::passedOver);
   }
 

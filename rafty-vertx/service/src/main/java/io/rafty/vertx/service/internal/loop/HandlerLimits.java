@@ -24,11 +24,6 @@ public interface HandlerLimits {
     return 0;
   }
 
-  /** True if all members have just reported that they can read the mark of a failed timer. */
-  default boolean allReadMarks() {
-    return false;
-  }
-
   /** True if the caller is on the node's thread. May be called from any thread. */
   default boolean isOnNodeThread() {
     return true;

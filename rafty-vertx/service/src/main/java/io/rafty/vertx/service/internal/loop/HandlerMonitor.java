@@ -1,13 +1,11 @@
 package io.rafty.vertx.service.internal.loop;
 
-import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.health.conditions.HealthConditionKind;
 import io.rafty.vertx.internal.memory.HeapUsage;
 import io.rafty.vertx.internal.memory.StateQuotaSizes;
 import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.node.machine.MachineHost;
-import io.rafty.vertx.internal.node.machine.UpgradeSurvey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -59,12 +57,6 @@ final class HandlerMonitor implements HandlerLimits {
   private final Map<String, Long> warnedAt = new HashMap<>();
   private final Map<String, Long> lateSince = new HashMap<>();
   private long handlers;
-  private boolean hasUnmarkedTimers;
-  /**
-   * The term in which the members have reported that they read marks, or 0. The answer is forgotten once the marks are
-   * written, because a member may be downgraded while no timer has a mark.
-   */
-  private long allReadMarksIn;
 
   HandlerMonitor(MachineHost host, SortedMap<String, TransactionalMachine> machines, BacklogLimit backlog) {
     this.host = host;
@@ -86,21 +78,6 @@ final class HandlerMonitor implements HandlerLimits {
   @Override
   public long term() {
     return host.term();
-  }
-
-  @Override
-  public boolean allReadMarks() {
-    return allReadMarksIn == host.term();
-  }
-
-  /** True if this leader must ask the members whether they read marks. */
-  boolean hasUnmarkedTimers() {
-    return hasUnmarkedTimers;
-  }
-
-  void surveyed(UpgradeSurvey survey) {
-    allReadMarksIn = hasUnmarkedTimers
-      && UpgradeSurvey.Response.allRead(survey.responses(), MemberReport.FAILED_TIMERS) ? host.term() : 0;
   }
 
   @Override
@@ -218,10 +195,8 @@ final class HandlerMonitor implements HandlerLimits {
   }
 
   void tick(long now) {
-    hasUnmarkedTimers = false;
     machines.forEach((name, machine) -> report(now, name,
       host.isServingLeader() ? machine.timerStatus(host.clusterMillis()) : TimerStatus.NONE));
-    allReadMarksIn = hasUnmarkedTimers ? allReadMarksIn : 0;
   }
 
   private void report(long now, String machine, TimerStatus timers) {
@@ -241,7 +216,6 @@ final class HandlerMonitor implements HandlerLimits {
       : "timers are postponed, and will be tried again: " + timers.why());
     host.conditions().set(HealthConditionKind.TIMER_FAILED, machine,
       timers.failed().map(HandlerMonitor::describe).orElse(""));
-    hasUnmarkedTimers |= timers.failed().filter(TimerStatus.Failed::hasUnmarked).isPresent();
   }
 
   private static String describe(TimerStatus.Failed timers) {

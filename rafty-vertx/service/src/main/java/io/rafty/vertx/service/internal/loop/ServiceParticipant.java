@@ -104,14 +104,13 @@ final class ServiceParticipant implements StateMachineParticipant {
   @Override
   public SurveyNeed schemaSurveyNeed() {
     if (!schemas.isOpen()) {
-      return handlers.hasUnmarkedTimers() ? SurveyNeed.IN_BACKGROUND : SurveyNeed.NONE;
+      return SurveyNeed.NONE;
     }
     return schemas.isUnversioned() ? SurveyNeed.BEFORE_COMMANDS : SurveyNeed.IN_BACKGROUND;
   }
 
   @Override
   public Optional<UpgradeSurvey.Decision> reviewSchemas(UpgradeSurvey survey) {
-    handlers.surveyed(survey);
     return schemas.review(survey);
   }
 

@@ -17,8 +17,7 @@ public record TimerStatus(long lateMillis, int postponed, String why, Optional<F
    * The timers that are kept because their handlers have failed.
    *
    * @param timedOut how many of them have exceeded the time limit
-   * @param hasUnmarked true if only this server knows some of the failures
    */
-  public record Failed(int count, int timedOut, String oldestKey, boolean hasUnmarked) {
+  public record Failed(int count, int timedOut, String oldestKey) {
   }
 }
