@@ -76,12 +76,12 @@ class ShowingTest {
   @Test
   void strangersSeeNothingUsersReadAndOperatorsChange() {
     serve(false);
-    for (String path : new String[] {"/cluster", "/cluster/", "/cluster/state", "/cluster/events"}) {
+    for (String path : new String[] {"/cluster", "/cluster/", "/cluster/state"}) {
       assertEquals(401, ask(HttpMethod.GET, path, "", "localhost"), path);
       assertEquals(401, ask(HttpMethod.GET, path, "ann:guess", "localhost"), path);
     }
     assertEquals(200, ask(HttpMethod.GET, "/cluster/", "bob:bob", "localhost"));
-    assertEquals(200, ask(HttpMethod.GET, "/cluster/events", "bob:bob", "localhost"));
+    assertEquals(200, ask(HttpMethod.GET, "/cluster/state", "bob:bob", "localhost"));
     assertEquals(403, ask(HttpMethod.POST, "/cluster/members", "bob:bob", "localhost"));
     assertEquals(401, ask(HttpMethod.POST, "/cluster/members", "", "localhost"));
     assertEquals(400, ask(HttpMethod.POST, "/cluster/members", "ann:ann", "localhost"));

@@ -70,7 +70,7 @@ class ReleasedRoutesTest {
       ask("POST /cluster/members", REMOVE_ITSELF, JSON, OF_PAGE);
       ask("POST /cluster/repair", ITSELF, JSON, OF_PAGE);
       ask("POST /cluster/snapshot", "{}", JSON, OF_PAGE);
-      get("/", "/cluster", "/cluster/", "/cluster/state", "/cluster/events", "/metrics");
+      get("/", "/cluster", "/cluster/", "/cluster/state", "/metrics");
       get("/health/live", "/health/ready", "/health/cluster");
       head("/", "/cluster", "/cluster/", "/cluster/state", "/metrics", "/health/live", "/health/ready",
         "/health/cluster", "/status", "/status/cluster", "/members");

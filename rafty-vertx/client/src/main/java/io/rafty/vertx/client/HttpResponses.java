@@ -9,7 +9,6 @@ import io.rafty.vertx.client.AttemptResult.Answered;
 import io.rafty.vertx.client.AttemptResult.Failed;
 import io.rafty.vertx.client.AttemptResult.Refused;
 import io.rafty.vertx.http.Statuses;
-import io.rafty.vertx.internal.options.FixedLimits;
 import io.rafty.vertx.internal.transport.wire.RouteAnswer;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -103,9 +102,7 @@ final class HttpResponses {
     if (status >= 400 && status < 500 && !GIVEN_UP.contains(status)) {
       return refused("responded with status " + status + ", but not like a rafty-vertx server: check the path", pause);
     }
-    // a server of release f0f00534 sends no code
-    String code = text(json, "code").isEmpty() && text(json, "reason").startsWith(FixedLimits.RESULT_TOO_LARGE)
-      ? UnknownOutcomeException.RESULT_TOO_LARGE : text(json, "code");
+    String code = text(json, "code");
     return new Failed(new UnknownOutcomeException(code, error.isEmpty() ? "answered " + status : what), false,
       code.equals(UnknownOutcomeException.RESULT_TOO_LARGE), Optional.empty(), pause);
   }

@@ -13,7 +13,6 @@ import io.rafty.vertx.client.AttemptResult.Failed;
 import io.rafty.vertx.client.HttpResponses.Head;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.http.Statuses;
-import io.rafty.vertx.internal.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -71,13 +70,6 @@ class HttpResponsesTest {
     assertTrue(reply.permanent() && !reply.notApplied(), reply::toString);
     assertEquals(UnknownOutcomeException.RESULT_TOO_LARGE,
       assertInstanceOf(UnknownOutcomeException.class, reply.failure()).code());
-  }
-
-  @Test
-  void aServerWithoutCodesReportsATooLargeResultInItsMessage() {
-    Failed reply = failed(COMMAND, 504, "", new JsonObject().put("error", "UNKNOWN_OUTCOME")
-      .put("reason", FixedLimits.RESULT_TOO_LARGE + ": it has 5 bytes").encode());
-    assertTrue(reply.permanent() && !reply.notApplied(), reply::toString);
   }
 
   @Test

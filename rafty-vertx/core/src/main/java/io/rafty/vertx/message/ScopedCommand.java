@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * A command whose idempotency key belongs to one caller. It has both forms of the key, because an attempt through a
- * server of an earlier release has used the key without its scope.
+ * A command whose idempotency key belongs to one caller. It has both forms of the key, because old data may
+ * hold the key without its scope.
  *
  * @param key the key as the caller has sent it
  * @param scopedKey the key within the caller's scope

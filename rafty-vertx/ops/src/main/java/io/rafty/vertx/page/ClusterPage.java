@@ -14,7 +14,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.HttpException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +36,6 @@ import java.util.function.Predicate;
  * <ul>
  * <li>GET {@code /}: the page, one file that loads nothing else
  * <li>GET {@code /state}: what it shows, as JSON
- * <li>GET {@code /events}: the same, once a second and whenever something happens, as server-sent events
  * <li>GET {@code /jobs}: the periodic jobs, as JSON
  * <li>POST {@code /leader}, {@code /members}, {@code /repair}, {@code /snapshot}: its buttons
  * </ul>
@@ -60,9 +58,6 @@ import java.util.function.Predicate;
  */
 public final class ClusterPage {
 
-  /** Default of {@link #maxViewers}. */
-  public static final int DEFAULT_MAX_VIEWERS = 32;
-
   private static final long INTERVAL_MILLIS = 1000;
 
   private final Vertx vertx;
@@ -70,7 +65,6 @@ public final class ClusterPage {
   private final long interval;
   private Predicate<RoutingContext> operators = context -> false;
   private Optional<Function<Member, String>> pages = Optional.empty();
-  private int maxViewers = DEFAULT_MAX_VIEWERS;
   private Optional<ClusterPoller> poller = Optional.empty();
 
   private ClusterPage(Vertx vertx, RaftNode node, long interval) {
@@ -112,21 +106,6 @@ public final class ClusterPage {
   }
 
   /**
-   * Sets how many streams of {@code /events} this server accepts at a time, {@value #DEFAULT_MAX_VIEWERS} by default.
-   * Others get status 503. The page itself polls {@code /state}, because a browser has only six connections to a
-   * server for all its tabs.
-   *
-   * @throws IllegalArgumentException if it is negative
-   */
-  public ClusterPage maxViewers(int viewers) {
-    if (viewers < 0) {
-      throw new IllegalArgumentException("maxViewers is " + viewers + "; allowed: 0 or more");
-    }
-    maxViewers = viewers;
-    return this;
-  }
-
-  /**
    * Adds the routes to a router. May be called once.
    *
    * @param path begins with a slash and does not end with one, such as {@code /cluster}
@@ -141,18 +120,12 @@ public final class ClusterPage {
     Optional<PageAddresses> addresses = PageAddresses.of(router);
     addresses.ifPresent(known -> known.announce(path));
     PageLinks links = new PageLinks(pages, addresses.map(known -> known.ofPeers(path)).orElse(Map.of()));
-    poller = Optional.of(new ClusterPoller(vertx, node, links, interval, maxViewers));
+    poller = Optional.of(new ClusterPoller(vertx, node, links, interval));
     Routes.reading(routes, "/state").handler(this::state);
-    routes.get("/events").handler(this::events);
     CoalescedCall<JsonObject> jobs = new CoalescedCall<>(() -> HostedJobs.of(node).map(HostedJobs::list)
       .orElseGet(() -> Future.succeededFuture(JsonObject.of("jobs", List.of()))));
     Routes.reading(routes, "/jobs").handler(context -> respond(context, jobs.get()));
     new PageActions(node, operators).mount(routes);
-  }
-
-  /** The number of viewers. */
-  Future<Integer> viewers() {
-    return poller.orElseThrow().viewers();
   }
 
   private JsonObject viewer(RoutingContext context) {
@@ -173,20 +146,5 @@ public final class ClusterPage {
         context.json(json.result());
       }
     }));
-  }
-
-  private void events(RoutingContext context) {
-    Context connection = vertx.getOrCreateContext();
-    PageFile.guarded(context);
-    EventStream viewer = new EventStream(context, node, poller.orElseThrow()::leave);
-    poller.orElseThrow().join(viewer, ClusterPoller.message("you", viewer(context))).onComplete(joined ->
-      connection.runOnContext(hop -> {
-        if (!joined.result()) {
-          Statuses.fail(context, new HttpException(503, "this server already has " + maxViewers
-            + " viewers, which is the maximum: open the page at another server, or poll /state"));
-        } else if (context.response().closed()) {
-          poller.orElseThrow().leave(viewer);
-        }
-      }));
   }
 }

@@ -4,7 +4,6 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.internal.node.Env;
-import io.rafty.vertx.internal.transport.exchange.SharedMessage;
 import io.rafty.vertx.status.Diagnosis;
 import io.rafty.vertx.status.ServerStatus;
 import io.vertx.core.AsyncResult;
@@ -14,12 +13,10 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -48,8 +45,6 @@ final class ClusterPoller {
   private final RaftNode node;
   private final PageLinks links;
   private final long interval;
-  private final int maxViewers;
-  private final Set<EventStream> viewers = new HashSet<>();
   private final Map<String, LastReport> reports = new TreeMap<>();
   private final Map<String, AsyncResult<JsonObject>> answers = new TreeMap<>();
   private final Map<String, Long> askedAt = new TreeMap<>();
@@ -61,14 +56,13 @@ final class ClusterPoller {
   private long calmAt;
   private Optional<JsonObject> latest = Optional.empty();
 
-  ClusterPoller(Vertx vertx, RaftNode node, PageLinks links, long interval, int maxViewers) {
+  ClusterPoller(Vertx vertx, RaftNode node, PageLinks links, long interval) {
     this.vertx = vertx;
     this.context = vertx.getOrCreateContext();
     this.env = Env.of(vertx);
     this.node = node;
     this.links = links;
     this.interval = interval;
-    this.maxViewers = maxViewers;
     node.onEvent(event -> context.runOnContext(hop -> pollSoon()));
   }
 
@@ -86,30 +80,6 @@ final class ClusterPoller {
     return promise.future();
   }
 
-  /** Adds a viewer. The result is false if there are too many already. */
-  Future<Boolean> join(EventStream viewer, SharedMessage you) {
-    Promise<Boolean> promise = Promise.promise();
-    context.runOnContext(hop -> {
-      boolean admitted = viewers.size() < maxViewers;
-      if (admitted) {
-        viewers.add(viewer);
-        viewer.begin(you);
-        keepPolling();
-        latest.ifPresent(view -> viewer.show(message(view)));
-      }
-      promise.complete(admitted);
-    });
-    return promise.future();
-  }
-
-  void leave(EventStream viewer) {
-    context.runOnContext(hop -> viewers.remove(viewer));
-  }
-
-  Future<Integer> viewers() {
-    return Future.future(promise -> context.runOnContext(hop -> promise.complete(viewers.size())));
-  }
-
   private void keepPolling() {
     idle = 0;
     if (timer.isEmpty()) {
@@ -119,8 +89,7 @@ final class ClusterPoller {
   }
 
   private void next() {
-    idle = viewers.isEmpty() ? idle + 1 : 0;
-    if (idle > IDLE_ROUNDS) {
+    if (++idle > IDLE_ROUNDS) {
       timer.ifPresent(vertx::cancelTimer);
       timer = OptionalLong.empty();
       reports.clear();
@@ -197,8 +166,6 @@ final class ClusterPoller {
     List<Promise<JsonObject>> due = waiting;
     waiting = new ArrayList<>();
     due.forEach(promise -> promise.complete(view));
-    SharedMessage message = message(view);
-    viewers.forEach(viewer -> viewer.show(message));
   }
 
   private void addForPage(JsonObject json, Member member, long now) {
@@ -206,14 +173,5 @@ final class ClusterPoller {
     json.put("self", member.id().equals(node.state().id()))
       .put("page", links.of(member, known.map(LastReport::report)));
     known.ifPresent(last -> json.put("report", last.report()).put("ago", now - last.at()));
-  }
-
-  /** A server-sent event. The JSON has no line breaks, which would end the event. */
-  static SharedMessage message(String event, JsonObject data) {
-    return SharedMessage.event("", event, data.toBuffer());
-  }
-
-  private static SharedMessage message(JsonObject view) {
-    return message("cluster", view);
   }
 }

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
-import io.rafty.vertx.internal.transport.exchange.SlowReaders;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
@@ -21,8 +20,6 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.net.NetClient;
-import io.vertx.core.net.NetSocket;
 import io.vertx.ext.web.Router;
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -42,22 +39,18 @@ class ClusterPageTest {
   }
 
   private final Vertx vertx = Vertx.vertx();
-  private final NetClient sockets = vertx.createNetClient();
   private final HttpClient client = vertx.createHttpClient();
   private int port;
-  private String deployment = "";
 
   @AfterEach
   void close() {
     await(vertx.close());
   }
 
-  private ClusterPage serve(RaftNode node, int maxViewers, long interval) {
+  private void serve(RaftNode node, long interval) {
     Router router = Router.router(vertx);
-    ClusterPage page = ClusterPage.create(vertx, node, interval).maxViewers(maxViewers);
-    page.mount(router, "/cluster");
+    ClusterPage.create(vertx, node, interval).mount(router, "/cluster");
     port = await(vertx.createHttpServer().requestHandler(router).listen(0, LOOPBACK)).actualPort();
-    return page;
   }
 
   /** Starts one server, whose operators send the header {@code Role}. */
@@ -67,7 +60,7 @@ class ClusterPageTest {
       .log(InMemoryLog.create()).snapshots(InMemorySnapshots.create())
       .routes((router, node) -> ClusterPage.create(vertx, node)
         .operators(context -> "operator".equals(context.request().getHeader("Role"))).mount(router, "/cluster"));
-    deployment = await(vertx.deployVerticle(one));
+    await(vertx.deployVerticle(one));
     port = one.actualPort();
     await(until(() -> Future.succeededFuture(one.node().state().isLeader())));
     return one.node();
@@ -105,12 +98,6 @@ class ClusterPageTest {
       }
     }));
     return reached.future().onComplete(end -> vertx.cancelTimer(timer));
-  }
-
-  private Future<HttpClientResponse> watch() {
-    return client.request(HttpMethod.GET, port, LOOPBACK, "/cluster/events")
-      .compose(request -> request.send())
-      .map(response -> response.exceptionHandler(cut -> { }));
   }
 
   @Test
@@ -175,50 +162,9 @@ class ClusterPageTest {
   }
 
   @Test
-  @Tag("full")
-  void theNumberOfViewersIsLimited() {
-    ClusterPage page = serve(new FakeNode(FakeNode.voter("1")).node(), 2, 1000);
-    HttpClientResponse first = await(watch());
-    assertEquals(200, first.statusCode());
-    assertEquals("text/event-stream", first.getHeader("Content-Type"));
-    await(watch());
-    assertEquals(503, await(watch()).statusCode());
-    await(first.request().connection().close());
-    await(until(() -> page.viewers().map(count -> count == 1)));
-    assertEquals(200, await(watch()).statusCode());
-  }
-
-  @Test
-  @Tag("full")
-  void aServerStopsAtOnceDespiteAViewer() {
-    serveOne();
-    Promise<Void> watching = Promise.promise();
-    Promise<Void> over = Promise.promise();
-    vertx.runOnContext(hop -> watch().onSuccess(response -> response.handler(seen -> watching.tryComplete())
-      .endHandler(over::tryComplete).exceptionHandler(cut -> over.tryComplete())));
-    await(watching.future());
-    await(vertx.undeploy(deployment));
-    await(over.future());
-  }
-
-  @Test
-  void viewersThatReadTooSlowlyAreDisconnected() {
-    FakeNode fake = new FakeNode(FakeNode.voter("1"));
-    fake.reports("1", 100, new JsonObject().put("much", "x".repeat(1 << 20)));
-    RaftNode node = fake.node();
-    ClusterPage page = serve(node, 2, 5);
-    NetSocket socket = await(sockets.connect(port, LOOPBACK));
-    socket.pause();
-    await(socket.write("GET /cluster/events HTTP/1.1\r\nHost: here\r\n\r\n"));
-    await(until(() -> Future.succeededFuture(SlowReaders.disconnected(node) > 0)));
-    await(until(() -> page.viewers().map(count -> count == 0)));
-    assertEquals(1, SlowReaders.disconnected(node));
-  }
-
-  @Test
   void membersAreAskedOnlyWhileThereAreViewers() {
     FakeNode fake = new FakeNode(FakeNode.voter("1"), FakeNode.voter("2"));
-    serve(fake.node(), 32, 5);
+    serve(fake.node(), 5);
     assertEquals(0, fake.questions.get());
     ask(HttpMethod.GET, "/cluster/state", "");
     for (int i = 0; i < 10; i++) {
@@ -234,13 +180,12 @@ class ClusterPageTest {
   }
 
   @Test
-  void wrongPathsAndNumbersAreRefused() {
+  void wrongPathsAreRefused() {
     RaftNode node = new FakeNode(FakeNode.voter("1")).node();
     for (String path : new String[] {"", "/", "cluster", "/cluster/", "/:id", "/a*"}) {
       assertTrue(assertThrows(IllegalArgumentException.class, () -> ClusterPage.create(vertx, node)
         .mount(Router.router(vertx), path)).getMessage().contains("'" + path + "'"));
     }
-    assertThrows(IllegalArgumentException.class, () -> ClusterPage.create(vertx, node).maxViewers(-1));
     ClusterPage page = ClusterPage.create(vertx, node);
     page.mount(Router.router(vertx), "/a/b");
     assertThrows(IllegalStateException.class, () -> page.mount(Router.router(vertx), "/a/b"));

@@ -70,8 +70,7 @@ class NumberFloorOptionsTest {
   @Test
   void aRestoreAppendsTheFloorOfItsClock() throws IOException {
     Program.run(restore(backup)).ends(ExitCode.OK)
-      .prints(".*16 digits too, and do not fit an int.*--next-id.*",
-        ".*f0f00534.*Do not skip.*use the tool of that release.");
+      .prints(".*16 digits too, and do not fit an int.*--next-id.*");
     assertFloors(FLOOR, data);
     assertEquals(FLOOR, new JsonObject(Files.readString(data.resolve(AuditLog.NAME))).getLong("floor"));
     Program.run("verify", data).ends(ExitCode.OK);

@@ -100,9 +100,8 @@ sealed interface ServiceMetadataChange {
   }
 
   /**
-   * Records that the handler of a timer has failed. The key must come before the format. Release f0f00534 takes a
-   * number in the first place for the id of a collection, and skips the operation if its code has removed that
-   * collection.
+   * Records that the handler of a timer has failed. The key comes before the format, because a number in the first
+   * place is the id of a collection.
    */
   record MarkFailed(String key, TimerFailure failure) implements ServiceMetadataChange {
 

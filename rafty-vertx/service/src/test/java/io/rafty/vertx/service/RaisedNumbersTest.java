@@ -132,7 +132,7 @@ class RaisedNumbersTest {
     Replica<Shop> server = new Replica<>(SHOP);
     place(server);
     server.machine.raiseNumbers(1, FLOOR, FLOOR);
-    // as in a restore procedure that was written for f0f00534
+    // as in a restore procedure that raises the ids itself
     assertEquals(FLOOR, raiseIds(server, 100));
     Buffer backup = server.snapshot();
 

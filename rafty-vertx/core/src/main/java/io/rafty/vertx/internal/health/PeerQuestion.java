@@ -21,10 +21,7 @@ public sealed interface PeerQuestion {
      * such a report for that of a voter without a quota.
      */
     WHILE_STARTING("{\"reportWhileStarting\":true}"),
-    /**
-     * The report for decisions of other members, which comes from memory. Release f0f00534 would take this question
-     * for a {@link Comparison}.
-     */
+    /** The report for decisions of other members, which comes from memory. */
     BRIEF("{\"briefReport\":true}");
 
     private final String body;

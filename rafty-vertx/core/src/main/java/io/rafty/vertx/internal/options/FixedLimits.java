@@ -39,7 +39,7 @@ public final class FixedLimits {
   /** The field of {@code /status} that says what a node is doing while its start makes progress. */
   public static final String STARTING = "starting";
 
-  /** The start of the message for a result that exceeds its limit. Release f0f00534 has no code for that. */
+  /** The start of the message for a result that exceeds its limit. */
   public static final String RESULT_TOO_LARGE = "the command was applied, but its result is too large";
 
   /**

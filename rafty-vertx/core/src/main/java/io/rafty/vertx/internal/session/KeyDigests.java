@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public final class KeyDigests {
 
-  /** The reserved name of a state machine in the entry that turns digests on. Release f0f00534 stops at that entry. */
+  /** The reserved name of a state machine in the entry that turns digests on. */
   static final String MACHINE = "digests of idempotency keys";
   static final int CHUNK_DIGESTS = 4096;
 

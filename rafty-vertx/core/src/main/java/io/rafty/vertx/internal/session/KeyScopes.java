@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 /**
  * Knows from which log entry on the cluster scopes the keys of users, and chooses the form of a key for each attempt.
- * Release f0f00534 stores such keys without a scope, so the table may hold either form.
+ * Releases before 21e07575 have stored such keys without a scope, so the table may hold either form.
  *
  * <p>Before that entry, all servers send the unscoped form. After it, no leader appends that form as a new key. A
  * server that has applied the entry therefore finds each unscoped key of a user in its own table, however far it lags.

@@ -10,7 +10,7 @@ import io.vertx.core.json.JsonObject;
  * The floors to which a restore or a recovery raises the counters of each {@link BuiltInStateMachine}.
  *
  * <p>They are stored as JSON in a plain envelope, for a state machine name that no application can use. No client can
- * therefore send them, and release f0f00534 stops at them instead of repeating numbers.
+ * therefore send them.
  *
  * <p>The log index never jumps, because envelopes store it in 48 bits. Instead, the key-value store adds an offset to
  * the index, and a service adds one to the event numbers that readers see. The attributes of each snapshot list all

@@ -69,10 +69,7 @@ public final class SessionTable {
     return forgotten;
   }
 
-  /**
-   * Gives all later snapshots a format that release f0f00534 rejects. Called for each entry at which that release
-   * stops, because it must not get past such an entry by restoring a snapshot either.
-   */
+  /** Gives all later snapshots format 3. Called for the entries that turn digests on, and that raise numbers. */
   void requireFormat3() {
     needsFormat3 = true;
   }

@@ -67,7 +67,7 @@ class NumberFloorTest {
     try (Golden golden = Golden.open("number-floor-1.txt")) {
       server.apply(1, golden.check("entry", entry(FLOOR)));
       Buffer snapshot = golden.check("snapshot", snapshot(server, 1));
-      assertEquals(3, snapshot.getByte(0), "release f0f00534 must reject the snapshot");
+      assertEquals(3, snapshot.getByte(0), "the format of the sessions");
       SessionMachine restored = restore(twoStores(), 1, snapshot);
       assertEquals(FLOOR + 1, versionOfPut(restored, 2, StateMachines.UNNAMED));
       assertEquals(FLOOR + 2, versionOfPut(restored, 3, ARCHIVE));

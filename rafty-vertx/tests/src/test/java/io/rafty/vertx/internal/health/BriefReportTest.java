@@ -10,7 +10,6 @@ import io.rafty.vertx.internal.health.PeerQuestion.Report;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -18,7 +17,6 @@ import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +36,6 @@ class BriefReportTest {
   private final List<Report> requested = new ArrayList<>();
   private SimServer leader;
   private int diskReads;
-  private boolean isRolledBack;
 
   @BeforeEach
   void start() {
@@ -54,12 +51,10 @@ class BriefReportTest {
       }
 
       @Override
-      @SuppressWarnings("unchecked") // a response is replaced by a response of the same type
       public <T> T response(String from, String to, Object request, T message) {
         if (request instanceof CommandRequest asked && asked.kind() == CommandRequest.Kind.INSPECT
           && PeerQuestion.read(asked.body()) instanceof Report report) {
           requested.add(report);
-          return isRolledBack ? (T) asInLastRelease(report, (CommandResponse) message) : message;
         }
         return message;
       }
@@ -70,14 +65,6 @@ class BriefReportTest {
       put("key" + i);
     }
     survey();
-  }
-
-  /** Release f0f00534 has no format level, and takes a question that it does not know for a comparison. */
-  private static CommandResponse asInLastRelease(Report report, CommandResponse response) {
-    JsonObject answer = report == Report.BRIEF ? JsonObject.of("settled", true, "serving", true)
-      : response.result().toJsonObject();
-    answer.remove("formatLevel");
-    return CommandResponse.result(answer.toBuffer());
   }
 
   private void put(String key) {
@@ -117,15 +104,5 @@ class BriefReportTest {
 
   private boolean hasSeenFreeSpace(String voter) {
     return MemberReport.read(cluster.await(leader.node().inspect(leader.id()))).sightingOf(voter).isPresent();
-  }
-
-  @Test
-  void aVoterOfTheLastReleaseIsAskedForItsFullReportUntilItIsUpgraded() {
-    isRolledBack = true;
-    assertEquals(List.of(Report.BRIEF, Report.FULL), survey());
-    assertEquals(List.of(Report.FULL), survey());
-    isRolledBack = false;
-    assertEquals(List.of(Report.FULL), survey());
-    assertEquals(List.of(Report.BRIEF), survey());
   }
 }

@@ -22,10 +22,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.net.ConnectException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -44,8 +42,6 @@ public final class Inspection {
   private final Announcer announcer;
   /** By member. A process that exits on a full disk can no longer say why. */
   private final Map<String, FreeSpace> freeSpace = new TreeMap<>();
-  /** The members whose last report came from a release after f0f00534, which knows {@link Report#BRIEF}. */
-  private final Set<String> knowBriefReports = new HashSet<>();
 
   public Inspection(NodeContext context, Function<String, Peer> peers, Announcer announcer) {
     this.env = context.env();
@@ -66,21 +62,9 @@ public final class Inspection {
     return announcer.latest().configuration().member(id).isEmpty();
   }
 
-  /**
-   * The report of another member, for a decision of this node. It may lack the member's disk and history: only the
-   * first request, which shows the member's release, makes that member read its disk.
-   */
+  /** The report of another member, for a decision of this node. It lacks the member's disk and history. */
   public Future<MemberReport> of(Member member, String clusterId) {
-    boolean isBrief = knowBriefReports.contains(member.id());
-    return ask(member, clusterId, isBrief ? Report.BRIEF : Report.FULL).map(MemberReport::read).compose(report -> {
-      if (report.formatLevel() == 0) {
-        knowBriefReports.remove(member.id());
-      } else if (knowBriefReports.add(member.id())) {
-        knowBriefReports.removeIf(this::isNoMember);
-      }
-      // a member that was rolled back has answered another question
-      return isBrief && report.formatLevel() == 0 ? of(member, clusterId) : Future.succeededFuture(report);
-    });
+    return ask(member, clusterId, Report.BRIEF).map(MemberReport::read);
   }
 
   /**

@@ -27,13 +27,9 @@ public record UpgradeSurvey(List<Response> responses, List<Response> successors,
         .allMatch(each -> each.report.filter(report -> report.formatLevel() >= formatLevel).isPresent());
     }
 
-    /**
-     * The version of a state machine on this member. It counts as 0 if the member's release does not report reached
-     * versions, because that release would ignore the recorded version, and omit it from its snapshots.
-     */
+    /** The version of a state machine on this member; 0 if the member is silent, or lacks that state machine. */
     public int version(String name) {
-      return report.filter(known -> !known.reachedVersions().isEmpty())
-        .map(known -> known.machineVersions().get(name)).orElse(0);
+      return report.map(known -> known.machineVersions().get(name)).orElse(0);
     }
   }
 

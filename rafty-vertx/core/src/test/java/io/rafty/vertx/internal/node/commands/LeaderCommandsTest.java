@@ -497,7 +497,6 @@ class LeaderCommandsTest {
     assertEquals(List.of("a", "c"), results(List.of(first, third)));
   }
 
-  /** The senders of f0f00534 do not mark their commands. */
   @Test
   void commandsWithoutTheMarkAreAppliedAsTheyArrive() {
     applyAll();

@@ -15,8 +15,7 @@ public final class NumberFloorOptions {
 
   /** A paragraph for the help of a command. */
   public static final String HELP = "So that no number is repeated, new ids, fencing tokens, revisions, ETags and"
-    + " positions of events are derived from this machine's clock, and have 16 digits. For servers of release"
-    + " f0f00534, use the tool of that release.";
+    + " positions of events are derived from this machine's clock, and have 16 digits.";
 
   /** The date of this build: {@code project.build.outputTimestamp}. */
   static final Instant BUILT = Instant.parse("2026-11-23T00:00:00Z");
@@ -56,7 +55,5 @@ public final class NumberFloorOptions {
     out.println("New fencing tokens, revisions, ETags and positions of events have 16 digits, so that none repeats.");
     out.println(numbers.idFloor() != numbers.floor() ? "New ids of services are above " + numbers.idFloor() + "."
       : "New ids of services have 16 digits too, and do not fit an int. For smaller ids, use --next-id.");
-    out.println("Servers of release f0f00534 stop at this data. Do not skip that entry, or numbers will repeat: for"
-      + " them, use the tool of that release.");
   }
 }

@@ -5,7 +5,6 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.internal.options.Addresses;
 import io.rafty.vertx.internal.options.FixedLimits;
 import io.rafty.vertx.internal.util.ShellWord;
 import io.rafty.vertx.tool.internal.terminal.ExitCode;
@@ -294,12 +293,6 @@ public final class Cluster {
   Configuration changeMembers(Map<String, String> add, List<String> remove, boolean force) {
     // The leader ignores an unknown id beside known ones, so a typing mistake would be reported as a removal.
     remove.forEach(this::member);
-    // A leader of release f0f00534 also ignores the address of a server that it knows.
-    add.forEach((id, address) -> members().member(id).filter(known -> !Addresses.same(known.address(), address))
-      .ifPresent(known -> {
-        throw new ToolException(ExitCode.REFUSED, "'" + id + "' is already a member, at " + known.address() + ": name"
-          + " that address, or another id. To move a server, restart it at the new address. Nothing was changed");
-      }));
     MembershipChange change;
     try {
       change = new MembershipChange(add, remove, force);
