@@ -415,7 +415,7 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- ArchitectureTest has this rule for the library. KeyValueExample calls a method of newer JDKs. -->
+                <!-- ArchitectureTest has this rule for the library. -->
                 <id>reflection</id>
                 <goals>
                   <goal>check</goal>
@@ -423,7 +423,7 @@
                 <configuration>
                   <signaturesFiles>${lint.folder}/forbidden/reflection.txt</signaturesFiles>
                   <includes>**/examples/**/*.class,**/benchmarks/**/*.class</includes>
-                  <excludes>**/jmh_generated/**,**/KeyValueExample.class</excludes>
+                  <excludes>**/jmh_generated/**</excludes>
                 </configuration>
               </execution>
               <execution>

@@ -5,7 +5,6 @@ import io.rafty.vertx.SecurityOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
-import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -74,7 +73,7 @@ public final class KeyValueExample {
       return 0;
     }
     options.warnings().forEach(err::println);
-    boolean service = options.servers().size() == 1 && !onTerminal();
+    boolean service = options.servers().size() == 1 && System.console() == null;
     Loggers.NODES.setLevel(service ? Level.INFO : Level.SEVERE);
     // no file is served from the class path, so Vert.x need not prepare a cache for them
     Vertx vertx = Vertx.vertx(new VertxOptions()
@@ -103,15 +102,9 @@ public final class KeyValueExample {
     return FAILED;
   }
 
-  /** Java 22 to 24 have a console even if the output is redirected, and a method to tell. */
-  private static boolean onTerminal() {
-    Console console = System.console();
-    return console != null && console.isTerminal();
-  }
-
   private static long show(Vertx vertx, ExampleServers servers, List<RaftOptions> options, PrintStream out) {
     out.println(welcome(options));
-    boolean terminal = onTerminal();
+    boolean terminal = System.console() != null;
     LiveView view = new LiveView(terminal,
       options.stream().collect(Collectors.toMap(RaftOptions::getNodeId, RaftOptions::getAddress)));
     return vertx.setPeriodic(0, terminal ? REDRAW_MILLIS : PRINT_MILLIS, timer -> {

@@ -300,14 +300,16 @@ final class Call {
   private void ended(Server server, AttemptResult reply) {
     long now = core.now();
     core.cluster().heard(reply.applied(), now);
-    if (reply instanceof Answered answered) {
-      server.worked(now);
-      end(Future.succeededFuture(answered.body()));
-    } else if (reply instanceof Refused refused) {
-      server.worked(now);
-      end(Future.failedFuture(refused.failure()));
-    } else if (reply instanceof Failed failed) {
-      failed(server, failed);
+    switch (reply) {
+      case Answered answered -> {
+        server.worked(now);
+        end(Future.succeededFuture(answered.body()));
+      }
+      case Refused refused -> {
+        server.worked(now);
+        end(Future.failedFuture(refused.failure()));
+      }
+      case Failed failed -> failed(server, failed);
     }
   }
 

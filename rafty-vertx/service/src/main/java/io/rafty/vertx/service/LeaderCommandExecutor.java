@@ -353,18 +353,23 @@ final class LeaderCommandExecutor<S, E> {
   }
 
   private CommandHandlerOutcome runBuiltIn(Transaction transaction, BuiltInCommand command) {
-    if (command instanceof BuiltInCommand.RemoveConsumer removal) {
-      boolean had = metadata.positions().consumers().containsKey(removal.consumer());
-      return CommandHandlerOutcome.succeeded(Buffer.buffer(Boolean.toString(had)),
-        keepEffects(transaction, List.of(consumers.remove(removal.consumer()))), List.of());
-    } else if (command instanceof BuiltInCommand.SkipEvent skip) {
-      List<ServiceMetadataChange> effects = consumers.skip(skip.consumer(), skip.event(), metadata).stream().toList();
-      return CommandHandlerOutcome.succeeded(JsonObject.of("skipped", !effects.isEmpty()).toBuffer(),
-        keepEffects(transaction, effects), List.of());
-    }
-    metadata.reset(Math.max(metadata.lastId(), ((BuiltInCommand.RaiseIds) command).floor()), metadata.time());
-    return CommandHandlerOutcome.succeeded(Buffer.buffer(Long.toString(metadata.idsContinueAfter())),
-      keepEffects(transaction, List.of()), List.of());
+    return switch (command) {
+      case BuiltInCommand.RemoveConsumer(String consumer) -> {
+        boolean had = metadata.positions().consumers().containsKey(consumer);
+        yield CommandHandlerOutcome.succeeded(Buffer.buffer(Boolean.toString(had)),
+          keepEffects(transaction, List.of(consumers.remove(consumer))), List.of());
+      }
+      case BuiltInCommand.SkipEvent(String consumer, long event) -> {
+        List<ServiceMetadataChange> effects = consumers.skip(consumer, event, metadata).stream().toList();
+        yield CommandHandlerOutcome.succeeded(JsonObject.of("skipped", !effects.isEmpty()).toBuffer(),
+          keepEffects(transaction, effects), List.of());
+      }
+      case BuiltInCommand.RaiseIds(long floor) -> {
+        metadata.reset(Math.max(metadata.lastId(), floor), metadata.time());
+        yield CommandHandlerOutcome.succeeded(Buffer.buffer(Long.toString(metadata.idsContinueAfter())),
+          keepEffects(transaction, List.of()), List.of());
+      }
+    };
   }
 
   private CommandHandlerOutcome run(Transaction transaction, Command<?> command, Supplier<Buffer> request,

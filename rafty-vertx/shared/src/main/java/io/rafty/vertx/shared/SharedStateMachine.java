@@ -144,42 +144,39 @@ public final class SharedStateMachine implements StateMachine, BuiltInStateMachi
     } catch (IllegalArgumentException e) {
       return Future.succeededFuture(SharedReply.of(Status.BAD_COMMAND).encode());
     }
-    if (query instanceof Query.Changes changes) {
-      return polls.ask(state, changes);
-    } else if (query instanceof Query.Token token) {
-      return polls.ask(state, token);
-    }
-    return Future.succeededFuture(answer(query).encode());
+    return answer(query);
   }
 
-  private SharedReply answer(Query query) {
-    if (query instanceof Query.Get get) {
-      Optional<Entry> entry = state.maps().get(get.map(), get.key());
-      return new SharedReply(Status.OK, entry.map(Entry::revision).orElse(0L), entry.map(Entry::value), List.of());
-    } else if (query instanceof Query.Size size) {
-      return SharedReply.of(Status.OK, state.maps().size(size.map()));
-    } else if (query instanceof Query.Entries entries) {
-      return pages.first(state, entries.map(), entries.prefix(), true);
-    } else if (query instanceof Query.Keys keys) {
-      return pages.first(state, keys.map(), "", false);
-    } else if (query instanceof Query.More more) {
-      return pages.next(more);
-    } else if (query instanceof Query.Measure) {
-      return new SharedReply(Status.OK, 0, Optional.of(StateCapacityUsage.of(state).encode()), List.of());
-    } else if (query instanceof Query.Count count) {
-      return SharedReply.of(Status.OK, state.counter(count.counter()));
-    } else if (query instanceof Query.Holders holders) {
-      return holders(holders.name(), state.common().revision());
-    } else if (query instanceof Query.Claims claims) {
-      return holders(claims.name(), state.semaphores().waiting(claims.name()));
-    } else if (query instanceof Query.Revision) {
-      return SharedReply.of(Status.OK, state.common().revision());
-    } else if (query instanceof Query.Forget forget) {
-      polls.forget(state, forget.poller());
-      return SharedReply.of(Status.OK);
-    }
-    return new SharedReply(Status.OK, state.common().time(),
-      state.nextDue().map(due -> Buffer.buffer().appendLong(due)), List.of());
+  private Future<Buffer> answer(Query query) {
+    return switch (query) {
+      case Query.Changes changes -> polls.ask(state, changes);
+      case Query.Token token -> polls.ask(state, token);
+      case Query.Get get -> {
+        Optional<Entry> entry = state.maps().get(get.map(), get.key());
+        yield encoded(
+          new SharedReply(Status.OK, entry.map(Entry::revision).orElse(0L), entry.map(Entry::value), List.of()));
+      }
+      case Query.Size size -> encoded(SharedReply.of(Status.OK, state.maps().size(size.map())));
+      case Query.Entries entries -> encoded(pages.first(state, entries.map(), entries.prefix(), true));
+      case Query.Keys keys -> encoded(pages.first(state, keys.map(), "", false));
+      case Query.More more -> encoded(pages.next(more));
+      case Query.Measure _ ->
+        encoded(new SharedReply(Status.OK, 0, Optional.of(StateCapacityUsage.of(state).encode()), List.of()));
+      case Query.Count count -> encoded(SharedReply.of(Status.OK, state.counter(count.counter())));
+      case Query.Holders holders -> encoded(holders(holders.name(), state.common().revision()));
+      case Query.Claims claims -> encoded(holders(claims.name(), state.semaphores().waiting(claims.name())));
+      case Query.Revision _ -> encoded(SharedReply.of(Status.OK, state.common().revision()));
+      case Query.Forget forget -> {
+        polls.forget(state, forget.poller());
+        yield encoded(SharedReply.of(Status.OK));
+      }
+      case Query.Clock _ -> encoded(new SharedReply(Status.OK, state.common().time(),
+        state.nextDue().map(due -> Buffer.buffer().appendLong(due)), List.of()));
+    };
+  }
+
+  private static Future<Buffer> encoded(SharedReply reply) {
+    return Future.succeededFuture(reply.encode());
   }
 
   private SharedReply holders(String name, long number) {

@@ -130,15 +130,11 @@ public final class Directory implements StateMachine {
 
   @Override
   public Future<Buffer> apply(long index, Buffer bytes) {
-    Command command = parse(bytes);
-    if (command instanceof Enroll enroll) {
-      enroll(enroll);
-    } else if (command instanceof Update update) {
-      update(update);
-    } else if (command instanceof Remove remove) {
-      remove(remove);
-    } else if (command instanceof Command.Plan plan && plan.expected().equals(dataPlan)) {
-      dataPlan = plan.next();
+    switch (parse(bytes)) {
+      case Enroll enroll -> enroll(enroll);
+      case Update update -> update(update);
+      case Remove remove -> remove(remove);
+      case Command.Plan plan -> dataPlan = plan.expected().equals(dataPlan) ? plan.next() : dataPlan;
     }
     watcher.accept(List.of());
     return Future.succeededFuture();
@@ -176,18 +172,21 @@ public final class Directory implements StateMachine {
   }
 
   private void change(Listing node, Change change) {
-    if (change instanceof Change.Register register) {
-      Registration consumer = register.registration();
-      boolean changed = register.added() ? node.registrations.add(consumer) : node.registrations.remove(consumer);
-      if (changed && !node.id().equals(watchingNode)) {
-        watcher.accept(List.of(consumer));
+    switch (change) {
+      case Change.Register register -> {
+        Registration consumer = register.registration();
+        boolean changed = register.added() ? node.registrations.add(consumer) : node.registrations.remove(consumer);
+        if (changed && !node.id().equals(watchingNode)) {
+          watcher.accept(List.of(consumer));
+        }
       }
-    } else if (change instanceof Change.Describe describe) {
-      node.info = Optional.of(describe.info());
-    } else if (change instanceof Change.Put put) {
-      put(put);
-    } else if (change instanceof Change.Inherit inherit && !nodes.containsKey(inherit.nodeId())) {
-      inherit(inherit.nodeId(), node.id());
+      case Change.Describe describe -> node.info = Optional.of(describe.info());
+      case Change.Put put -> put(put);
+      case Change.Inherit inherit -> {
+        if (!nodes.containsKey(inherit.nodeId())) {
+          inherit(inherit.nodeId(), node.id());
+        }
+      }
     }
   }
 

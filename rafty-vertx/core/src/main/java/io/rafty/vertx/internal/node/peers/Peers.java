@@ -167,14 +167,11 @@ public final class Peers implements NodeLoopParticipant {
   }
 
   private void send(Ready.Send message) {
-    if (message instanceof Ready.SendAppend append) {
-      append(append);
-    } else if (message instanceof Ready.SendVote vote) {
-      requestVote(vote);
-    } else if (message instanceof Ready.SendJoin join) {
-      introduce(join);
-    } else if (message instanceof Ready.WarmUp way) {
-      ExceptionSafeCalls.run(() -> peerCache.at(way.address(), env.now()).warmUp());
+    switch (message) {
+      case Ready.SendAppend append -> append(append);
+      case Ready.SendVote vote -> requestVote(vote);
+      case Ready.SendJoin join -> introduce(join);
+      case Ready.WarmUp way -> ExceptionSafeCalls.run(() -> peerCache.at(way.address(), env.now()).warmUp());
     }
   }
 

@@ -91,34 +91,24 @@ public sealed interface Command {
   }
 
   private Buffer appendTo(Buffer out) {
-    if (this instanceof Tick) {
-      out.appendByte((byte) 0);
-    } else if (this instanceof Open it) {
-      out.appendByte((byte) 1).appendLong(it.ttl);
-    } else if (this instanceof Keep it) {
-      out.appendByte(KEEP).appendLong(it.lease);
-    } else if (this instanceof End it) {
-      out.appendByte(END).appendLong(it.lease);
-    } else if (this instanceof Acquire it) {
-      Bytes.blob(append(out.appendByte((byte) 4), it.claim).appendInt(it.permits), it.data);
-    } else if (this instanceof Release it) {
-      append(out.appendByte(RELEASE), it.claim);
-    } else if (this instanceof Put it) {
-      Bytes.key(Bytes.text(out.appendByte((byte) 6), it.map), it.key);
-      it.condition.append(out).appendLong(it.ttl).appendLong(it.lease);
-      Bytes.blob(out, it.value);
-    } else if (this instanceof Remove it) {
-      it.condition.append(Bytes.key(Bytes.text(out.appendByte((byte) 7), it.map), it.key));
-    } else if (this instanceof Clear it) {
-      Bytes.text(out.appendByte((byte) 8), it.map);
-    } else if (this instanceof Add it) {
-      Bytes.text(out.appendByte((byte) 9), it.counter).appendLong(it.delta);
-    } else if (this instanceof Swap it) {
-      Bytes.text(out.appendByte((byte) 10), it.counter).appendLong(it.expected).appendLong(it.value);
-    } else if (this instanceof Raise it) {
-      out.appendByte((byte) 12).appendLong(it.floor);
-    } else if (this instanceof Limited it) {
-      it.command.appendTo(it.capacity.append(out.appendByte(LIMITED)));
+    switch (this) {
+      case Tick _ -> out.appendByte((byte) 0);
+      case Open it -> out.appendByte((byte) 1).appendLong(it.ttl);
+      case Keep it -> out.appendByte(KEEP).appendLong(it.lease);
+      case End it -> out.appendByte(END).appendLong(it.lease);
+      case Acquire it -> Bytes.blob(append(out.appendByte((byte) 4), it.claim).appendInt(it.permits), it.data);
+      case Release it -> append(out.appendByte(RELEASE), it.claim);
+      case Put it -> {
+        Bytes.key(Bytes.text(out.appendByte((byte) 6), it.map), it.key);
+        it.condition.append(out).appendLong(it.ttl).appendLong(it.lease);
+        Bytes.blob(out, it.value);
+      }
+      case Remove it -> it.condition.append(Bytes.key(Bytes.text(out.appendByte((byte) 7), it.map), it.key));
+      case Clear it -> Bytes.text(out.appendByte((byte) 8), it.map);
+      case Add it -> Bytes.text(out.appendByte((byte) 9), it.counter).appendLong(it.delta);
+      case Swap it -> Bytes.text(out.appendByte((byte) 10), it.counter).appendLong(it.expected).appendLong(it.value);
+      case Raise it -> out.appendByte((byte) 12).appendLong(it.floor);
+      case Limited it -> it.command.appendTo(it.capacity.append(out.appendByte(LIMITED)));
     }
     return out;
   }

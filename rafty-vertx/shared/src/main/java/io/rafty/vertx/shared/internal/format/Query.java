@@ -71,35 +71,23 @@ public sealed interface Query {
   /** The query as bytes. */
   default Buffer encode() {
     Buffer out = Buffer.buffer().appendByte(Command.FORMAT);
-    if (this instanceof Get it) {
-      Bytes.key(Bytes.text(out.appendByte((byte) 0), it.map), it.key);
-    } else if (this instanceof Size it) {
-      Bytes.text(out.appendByte((byte) 1), it.map);
-    } else if (this instanceof Entries it) {
-      Bytes.key(Bytes.text(out.appendByte((byte) 2), it.map), it.prefix);
-    } else if (this instanceof Count it) {
-      Bytes.text(out.appendByte((byte) 3), it.counter);
-    } else if (this instanceof Holders it) {
-      Bytes.text(out.appendByte((byte) 4), it.name);
-    } else if (this instanceof Changes it) {
-      Bytes.key(Bytes.text(out.appendByte((byte) 5).appendLong(it.poller).appendLong(it.revision), it.map), it.prefix);
-    } else if (this instanceof Token it) {
-      Bytes.text(out.appendByte((byte) 6).appendLong(it.poller).appendLong(it.claim.lease())
+    switch (this) {
+      case Get it -> Bytes.key(Bytes.text(out.appendByte((byte) 0), it.map), it.key);
+      case Size it -> Bytes.text(out.appendByte((byte) 1), it.map);
+      case Entries it -> Bytes.key(Bytes.text(out.appendByte((byte) 2), it.map), it.prefix);
+      case Count it -> Bytes.text(out.appendByte((byte) 3), it.counter);
+      case Holders it -> Bytes.text(out.appendByte((byte) 4), it.name);
+      case Changes it -> Bytes.key(
+        Bytes.text(out.appendByte((byte) 5).appendLong(it.poller).appendLong(it.revision), it.map), it.prefix);
+      case Token it -> Bytes.text(out.appendByte((byte) 6).appendLong(it.poller).appendLong(it.claim.lease())
         .appendLong(it.claim.ticket()).appendLong(it.revision), it.claim.name());
-    } else if (this instanceof Forget it) {
-      out.appendByte((byte) 7).appendLong(it.poller);
-    } else if (this instanceof Clock) {
-      out.appendByte((byte) 8);
-    } else if (this instanceof Revision) {
-      out.appendByte((byte) 9);
-    } else if (this instanceof Keys it) {
-      Bytes.text(out.appendByte((byte) 10), it.map);
-    } else if (this instanceof More it) {
-      out.appendByte((byte) 11).appendLong(it.cursor).appendByte((byte) (it.wanted ? 1 : 0));
-    } else if (this instanceof Measure) {
-      out.appendByte((byte) 12);
-    } else if (this instanceof Claims it) {
-      Bytes.text(out.appendByte((byte) 13), it.name);
+      case Forget it -> out.appendByte((byte) 7).appendLong(it.poller);
+      case Clock _ -> out.appendByte((byte) 8);
+      case Revision _ -> out.appendByte((byte) 9);
+      case Keys it -> Bytes.text(out.appendByte((byte) 10), it.map);
+      case More it -> out.appendByte((byte) 11).appendLong(it.cursor).appendByte((byte) (it.wanted ? 1 : 0));
+      case Measure _ -> out.appendByte((byte) 12);
+      case Claims it -> Bytes.text(out.appendByte((byte) 13), it.name);
     }
     return out;
   }

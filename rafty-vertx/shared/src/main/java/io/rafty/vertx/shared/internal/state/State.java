@@ -76,40 +76,42 @@ public final class State {
   /** Advances the cluster's time, then applies a command. Nobody may use the state until the result is complete. */
   public Future<SharedReply> apply(long time, Command command) {
     return advance(time).compose(current -> {
-      SharedReply reply = command instanceof Command.Limited limited ? apply(limited.command(), limited.capacity())
-        : apply(command, Capacity.IMPLIED);
+      SharedReply reply = apply(command, Capacity.IMPLIED);
       return removeAll().map(reply);
     });
   }
 
   private SharedReply apply(Command command, Capacity capacity) {
-    if (command instanceof Command.Open open) {
-      return leases.open(open.ttl(), capacity);
-    } else if (command instanceof Command.Keep keep) {
-      return leases.keep(keep.lease());
-    } else if (command instanceof Command.End end) {
-      leases.get(end.lease()).ifPresent(this::end);
-    } else if (command instanceof Command.Acquire acquire) {
-      return acquire(acquire, capacity);
-    } else if (command instanceof Command.Release release) {
-      leases.release(release.claim());
-      semaphores.release(release.claim());
-    } else if (command instanceof Command.Put put) {
-      return put.lease() == 0 || leases.has(put.lease()) ? maps.put(put, capacity) : SharedReply.of(Status.GONE);
-    } else if (command instanceof Command.Remove remove) {
-      return maps.remove(remove);
-    } else if (command instanceof Command.Clear clear) {
-      return maps.clear(clear.map());
-    } else if (command instanceof Command.Raise raise) {
-      common.raise(raise.floor());
-    } else if (command instanceof Command.Add add) {
-      return set(add.counter(), counter(add.counter()) + add.delta(), capacity);
-    } else if (command instanceof Command.Swap swap) {
-      long now = counter(swap.counter());
-      return now == swap.expected() ? set(swap.counter(), swap.value(), capacity)
-        : SharedReply.of(Status.CONDITION_FAILED, now);
-    }
-    return SharedReply.of(Status.OK);
+    return switch (command) {
+      case Command.Tick _ -> SharedReply.of(Status.OK);
+      case Command.Open open -> leases.open(open.ttl(), capacity);
+      case Command.Keep keep -> leases.keep(keep.lease());
+      case Command.End end -> {
+        leases.get(end.lease()).ifPresent(this::end);
+        yield SharedReply.of(Status.OK);
+      }
+      case Command.Acquire acquire -> acquire(acquire, capacity);
+      case Command.Release release -> {
+        leases.release(release.claim());
+        semaphores.release(release.claim());
+        yield SharedReply.of(Status.OK);
+      }
+      case Command.Put put ->
+        put.lease() == 0 || leases.has(put.lease()) ? maps.put(put, capacity) : SharedReply.of(Status.GONE);
+      case Command.Remove remove -> maps.remove(remove);
+      case Command.Clear clear -> maps.clear(clear.map());
+      case Command.Raise raise -> {
+        common.raise(raise.floor());
+        yield SharedReply.of(Status.OK);
+      }
+      case Command.Add add -> set(add.counter(), counter(add.counter()) + add.delta(), capacity);
+      case Command.Swap swap -> {
+        long now = counter(swap.counter());
+        yield now == swap.expected() ? set(swap.counter(), swap.value(), capacity)
+          : SharedReply.of(Status.CONDITION_FAILED, now);
+      }
+      case Command.Limited limited -> apply(limited.command(), limited.capacity());
+    };
   }
 
   private SharedReply acquire(Command.Acquire acquire, Capacity capacity) {
