@@ -6,7 +6,7 @@
 
   <groupId>io.rafty</groupId>
   <artifactId>rafty-vertx-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>rafty-vertx: parent</name>
@@ -41,7 +41,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-10T00:00:00Z</project.build.outputTimestamp>
     <!-- exec:java runs in the examples alone, also where the library is built along with them -->
     <exec.skip>true</exec.skip>
     <exec.mainClass>io.rafty.vertx.examples.KeyValueExample</exec.mainClass>

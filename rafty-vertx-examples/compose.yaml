@@ -1,7 +1,7 @@
 # Three servers on one machine. Build the jars as the Containerfile says, and then run:
 #   docker compose -f rafty-vertx-examples/compose.yaml up
 x-container: &container
-  image: rafty-vertx-example:0.1.0-SNAPSHOT
+  image: rafty-vertx-example:0.2.0-SNAPSHOT
   build:
     context: ..
     dockerfile: rafty-vertx-examples/Containerfile

@@ -73,7 +73,7 @@ spec:
             matchLabels: {app: greetings}
       containers:
         - name: greetings
-          image: rafty-vertx-example:0.1.0-SNAPSHOT
+          image: rafty-vertx-example:0.2.0-SNAPSHOT
           # without a shell, so that java itself gets SIGTERM. The image's Containerfile explains the options
           command: [java, "-XX:MaxRAMPercentage=50",
             "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+AlwaysActAsServerClassMachine",

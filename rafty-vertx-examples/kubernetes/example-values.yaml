@@ -1,5 +1,5 @@
 # The values for the key-value example, whose routes are on the port for clients.
-image: rafty-vertx-example:0.1.0-SNAPSHOT
+image: rafty-vertx-example:0.2.0-SNAPSHOT
 authSecret: rafty-secret
 singleSecret: true
 ports: {web: 0, clients: 8080}

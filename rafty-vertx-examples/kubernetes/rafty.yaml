@@ -119,7 +119,7 @@ spec:
             matchLabels: {app: "rafty"}
       containers:
         - name: rafty
-          image: rafty-vertx-example:0.1.0-SNAPSHOT
+          image: rafty-vertx-example:0.2.0-SNAPSHOT
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

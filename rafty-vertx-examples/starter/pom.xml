@@ -18,7 +18,7 @@
       <dependency>
         <groupId>io.rafty</groupId>
         <artifactId>rafty-vertx-bom</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>0.2.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

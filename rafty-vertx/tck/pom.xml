@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.rafty</groupId>
     <artifactId>rafty-vertx-library</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0-SNAPSHOT</version>
   </parent>
 
   <!-- apart from the other tests: the test jar of Vert.x adds a cluster manager and verticle factories to every Vertx -->

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.rafty</groupId>
     <artifactId>rafty-vertx-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

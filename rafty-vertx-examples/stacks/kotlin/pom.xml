@@ -14,7 +14,7 @@
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.2.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>

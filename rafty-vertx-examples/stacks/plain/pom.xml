@@ -27,12 +27,12 @@
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx-client</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.2.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx-cluster</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.2.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.reactivex.rxjava3</groupId>

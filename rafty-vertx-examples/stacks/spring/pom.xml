@@ -15,7 +15,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <rafty-vertx.version>0.1.0-SNAPSHOT</rafty-vertx.version>
+    <rafty-vertx.version>0.2.0-SNAPSHOT</rafty-vertx.version>
     <!-- Only if Spring Boot would choose an older Netty, as 3.5 and the first releases of 4.0 do -->
     <netty.version>4.2.20.Final</netty.version>
   </properties>

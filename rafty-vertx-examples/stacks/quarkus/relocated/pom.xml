@@ -15,7 +15,7 @@
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.2.0-SNAPSHOT</version>
       <optional>true</optional>
     </dependency>
   </dependencies>

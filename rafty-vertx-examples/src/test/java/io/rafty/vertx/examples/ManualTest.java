@@ -20,7 +20,7 @@ class ManualTest {
 
   private static final Path MANUAL = Path.of("..", "src-docs");
   private static final String INDEX = "index.adoc";
-  private static final String RELEASES = "af37554|2da5714|590f275|fdcaaf6|4a9f3a3|080440d|c534df7";
+  private static final String RELEASES = "af37554|2da5714|590f275|fdcaaf6|4a9f3a3|080440d|c534df7|f0f0053|21e0757";
 
   private static TreeMap<String, String> pages() throws IOException {
     TreeMap<String, String> pages = new TreeMap<>();
@@ -100,6 +100,8 @@ class ManualTest {
   void noPageNamesAnOldRelease() throws IOException {
     TreeMap<String, String> pages = pages();
     pages.put("README.md", Files.readString(Path.of("..", "README.md")));
+    pages.remove("upgrades.adoc");
+    pages.computeIfPresent("internals.adoc", (_, text) -> text.replaceFirst("(?s)== Format versions.*?\n== ", ""));
     pages.forEach((page, text) -> assertEquals(List.of(), all(RELEASES, text).stream()
       .map(MatchResult::group).toList(), page + " describes today's product: move this to CHANGELOG.md"));
   }

@@ -44,7 +44,7 @@ class KubernetesTrial {
   static final String NEXT_IMAGE = "rafty.kubernetes.nextImage";
 
   /** The release whose chart must be upgradable to this chart. */
-  private static final String RELEASE = "f0f00534";
+  private static final String RELEASE = "21e07575";
   private static final String UPGRADE = "helm upgrade $NAME \"$CHART\" --reset-then-reuse-values --timeout 11m ";
   private static final String SERVERS = "pod -l app=$NAME";
   private static final String KEY = "-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";
@@ -317,12 +317,14 @@ class KubernetesTrial {
   void anOpenReleaseOfTheEarlierChartIsClosedByThisChart() throws IOException, InterruptedException {
     namespace.run("git -C \"$PROJECT\" archive " + RELEASE + " rafty-vertx-examples/kubernetes/chart | tar -xf -");
     install("CHART=rafty-vertx-examples/kubernetes/chart IMAGE=" + System.getProperty(RELEASED_IMAGE)
-      + commands("Install").get(0).replace(newSecret(), "").replace(",authSecret=" + name + "-secret", ""));
+      + commands("Install").get(0).replace(newSecret(), "").replace(",authSecret=" + name + "-secret",
+        ",insecure=true"));
     assertEquals("200", backupWithoutASecret());
     List<String> before = uids(SERVERS);
-    String advice = namespace.run(failing(UPGRADE + "2>&1"));
+    String advice = namespace.run(failing(UPGRADE + "--set insecure=false 2>&1"));
     namespace.run(advice.lines().filter(line -> line.contains(" create secret ")).findFirst().orElseThrow());
-    String shortcut = UPGRADE + "--set image=$IMAGE,authSecret=$NAME-secret\n" + failing("\"$CHART\"/roll $NAME");
+    String shortcut = UPGRADE + "--set image=$IMAGE,authSecret=$NAME-secret,insecure=false\n"
+      + failing("\"$CHART\"/roll $NAME");
     assertTrue(namespace.run(shortcut).contains("First roll out the secret together with \"insecure\""));
     assertEquals(before, uids(SERVERS), "no pod is replaced without insecure");
 

@@ -48,7 +48,7 @@ class ReleaseTrial {
   static void release() throws IOException {
     type(home, Newcomer.CLONE.commands(), "");
     type(home, """
-      git ls-files '*pom.xml' | xargs sed -i.old 's|<version>%s<|<version>%s<|'
+      .ci/set-version %s
       sed -i.old -e 's|<url>UNSET|<url>https://example.invalid|' -e 's|<email>UNSET|<email>dry-run@example.invalid|' \\
         -e 's|<connection>UNSET|<connection>scm:git:https://example.invalid|' -e 's|<name>UNSET|<name>Dry run|' pom.xml
       rm -rf '%s'
@@ -56,8 +56,7 @@ class ReleaseTrial {
       gpg -q --batch --passphrase '' --quick-generate-key dry-run@example.invalid ed25519 sign 1d
       ./mvnw -q -B -Prelease -DskipTests -pl rafty-vertx/bom,rafty-vertx/tests -am deploy -Dmaven.install.skip \\
         '-DaltDeploymentRepository=dry-run::%s' && echo deployed
-      gpgconf --kill gpg-agent""".formatted(Pom.root().first("version"), VERSION, REPOSITORY, REPOSITORY.toUri()),
-      "deployed\n");
+      gpgconf --kill gpg-agent""".formatted(VERSION, REPOSITORY, REPOSITORY.toUri()), "deployed\n");
   }
 
   @Test

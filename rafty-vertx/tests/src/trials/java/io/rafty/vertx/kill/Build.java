@@ -3,10 +3,14 @@ package io.rafty.vertx.kill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.SourceFile;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,10 +67,28 @@ public record Build(String name, Path library, String classPath) {
     return new Build(commit, jar, server + File.pathSeparator + jar);
   }
 
+  /** The working tree, with its own programs. */
+  static Build current() {
+    return new Build("the working tree", SourceFile.root().resolve("rafty-vertx/core/target"),
+      System.getProperty("java.class.path"));
+  }
+
   /** Returns a build that runs the programs compiled against this release on the library of the working tree. */
   Build workingTree() {
-    return new Build("the working tree", SourceFile.root().resolve("rafty-vertx/core/target"),
-      classPath.replace(library.toString(), System.getProperty("java.class.path")));
+    Build current = current();
+    return new Build(current.name, current.library, classPath.replace(library.toString(), current.classPath));
+  }
+
+  /** The version that the library reports. */
+  String version() {
+    if (!Files.isRegularFile(library)) {
+      return RaftyVersion.current();
+    }
+    try (FileSystem jar = FileSystems.newFileSystem(library)) {
+      return Files.readString(jar.getPath("io/rafty/vertx/version.txt")).strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**

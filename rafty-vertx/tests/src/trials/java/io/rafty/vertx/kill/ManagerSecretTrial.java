@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Gives three open cluster managers of release f0f00534 a secret in three rolling restarts, while clients write and all
- * nodes compete for a lock. No write may be lost, and the lock must never have two holders.
+ * Gives three open cluster managers a secret in two rolling restarts, while clients write and all nodes compete for
+ * a lock. No write may be lost, and the lock must never have two holders.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ManagerSecretTrial {
@@ -69,12 +69,11 @@ class ManagerSecretTrial {
 
   @ParameterizedTest(name = "with data folders: {0}, after the shortcut: {1}")
   @CsvSource({"true, false", "false, true", "true, true"})
-  void anOpenClusterIsClosedInThreeRollingRestarts(boolean folders, boolean shortcut) throws IOException {
+  void anOpenClusterIsClosedInTwoRollingRestarts(boolean folders, boolean shortcut) throws IOException {
     onDisk = folders;
-    Build release = Build.released("f0f00534", List.of(LockingNode.class));
-    Build current = release.workingTree();
+    Build current = Build.current();
     for (ServerProcess node : nodes) {
-      start(node, release, JsonObject.of());
+      start(node, current, JsonObject.of("security", JsonObject.of("insecure", true)));
     }
     load.writers().start(CLIENTS, PAUSE_MILLIS);
     awaitWorkOnAllNodes();
@@ -83,7 +82,6 @@ class ManagerSecretTrial {
       giveAMajorityTheSecretAtOnce(current);
     }
 
-    rollTo(current, JsonObject.of("insecure", true));
     rollTo(current, JsonObject.of("insecure", true, "secretPath", secret));
     rollTo(current, JsonObject.of("secretPath", secret));
 

@@ -166,6 +166,13 @@ final class MixedCluster implements AutoCloseable {
     rafty("snapshot", server, group);
   }
 
+  /** Runs {@code rafty status}. */
+  Program status() {
+    List<String> line = new ArrayList<>(List.of("status", "--servers", String.join(",", addresses())));
+    line.addAll(group.isEmpty() ? List.of() : List.of("--group", group));
+    return Program.run(line.toArray());
+  }
+
   private void rafty(String command, ServerProcess server, String group) {
     List<String> line = new ArrayList<>(List.of(command, server.id(), "--servers", address(server)));
     line.addAll(group.isEmpty() ? List.of() : List.of("--group", group));

@@ -1,6 +1,7 @@
 package io.rafty.vertx.kill;
 
-import io.rafty.vertx.RejectedException;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
@@ -13,10 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 
-/**
- * A {@link RaftClient} that sends bursts of commands without waiting. A command may fail: a leader that keeps the order
- * rejects a command that was overtaken under a leader of f0f00534.
- */
+/** A {@link RaftClient} that sends bursts of commands without waiting. No command may fail. */
 final class PipelinedWriter {
 
   private static final int BURST = 16;
@@ -25,7 +23,7 @@ final class PipelinedWriter {
   private final Vertx vertx;
   private final RaftClient client;
   private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
-  private final Queue<String> rejected = new ConcurrentLinkedQueue<>();
+  private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private final Promise<Void> stopped = Promise.promise();
   private volatile boolean stopping;
 
@@ -50,8 +48,8 @@ final class PipelinedWriter {
     return client.request(Buffer.buffer(command)).andThen(answer -> {
       if (answer.succeeded()) {
         acknowledged.add(command);
-      } else if (answer.cause() instanceof RejectedException) {
-        rejected.add(command);
+      } else {
+        failures.add(command + ": " + answer.cause());
       }
     });
   }
@@ -62,14 +60,11 @@ final class PipelinedWriter {
     Waiting.until("pipelined writes " + when, () -> acknowledged.size() >= before + 3 * BURST);
   }
 
-  /** Waits for the last answers, and returns the commands that have succeeded. */
+  /** Waits for the last answers, and returns all commands. */
   List<String> stop() {
     stopping = true;
     Waiting.await(stopped.future());
+    assertEquals(List.of(), List.copyOf(failures), "pipelined writes that have failed");
     return List.copyOf(acknowledged);
-  }
-
-  List<String> rejected() {
-    return List.copyOf(rejected);
   }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades three processes under load from f0f00534 to the working tree, one after the other, and downgrades them
+ * Upgrades three processes under load from 21e07575 to the working tree, one after the other, and downgrades them
  * again. No write may be lost or applied twice. The release is built from the repository's history;
  * {@code -Drafty.upgrade.from=COMMIT,COMMIT} selects later commits instead.
  */
@@ -21,7 +21,7 @@ class RollingUpgradeTrial {
   private Path folder;
 
   static List<String> releases() {
-    return List.of(System.getProperty("rafty.upgrade.from", "f0f00534").split(","));
+    return List.of(System.getProperty("rafty.upgrade.from", "21e07575").split(","));
   }
 
   @ParameterizedTest

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Gives three open servers of release f0f00534 a secret in two rolling restarts, while clients write. No write may be
- * lost, and each server must be able to lead after each restart.
+ * Gives three open servers a secret in two rolling restarts, while clients write. No write may be lost, and
+ * each server must be able to lead after each restart.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ServerSecretTrial {
@@ -40,11 +40,10 @@ class ServerSecretTrial {
 
   private void close(List<String> groups) throws IOException {
     String secretPath = Files.writeString(folder.resolve("secret"), secret).toString();
-    Build release = Build.released("f0f00534");
-    Build current = release.workingTree();
+    Build current = Build.current();
     try (MixedCluster cluster = new MixedCluster(folder, groups)) {
       for (ServerProcess server : cluster.servers) {
-        cluster.start(server, release);
+        cluster.start(server, current, JsonObject.of("insecure", true));
       }
       cluster.loads.values().forEach(load -> load.begin(PAUSE_MILLIS));
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Upgrades and downgrades servers that keep their folders, with or without groups. */
 final class ServerUpgrade {
@@ -31,7 +32,6 @@ final class ServerUpgrade {
   private final Map<String, Integer> seen = new TreeMap<>();
   private final List<String> keyed = new ArrayList<>();
   private final List<String> pipelined = new ArrayList<>();
-  /** The bursts that were sent while no server ran the release. */
   private final List<List<String>> orderedBursts = new ArrayList<>();
   private final MixedCluster cluster;
   private final RaftClient withKeys;
@@ -60,8 +60,9 @@ final class ServerUpgrade {
     for (Build build : List.of(next, release)) {
       for (ServerProcess server : cluster.servers) {
         replace(server, build);
+        awaitEachVersionInTheStatus();
         wakeTheIdleGroup();
-        pipelineUnderEachLeader(pipelining, next);
+        pipelineUnderEachLeader(pipelining);
         loseEachLeader();
       }
     }
@@ -70,7 +71,7 @@ final class ServerUpgrade {
     repeated.addAll(keyed);
     repeated.addAll(pipelined);
     repeated.addAll(pipelining.stop());
-    assertEachWriteIsAppliedOnce(repeated, pipelining.rejected());
+    assertEachWriteIsAppliedOnce(repeated);
     for (List<Build> pair : List.of(List.of(release, next), List.of(next, release))) {
       for (String what : List.of("a snapshot sent by %s to %s", "a majority of only %s, as leader, and %s",
         "a folder with reused files left by %s to %s", "a burst of %s under a leader of %s")) {
@@ -80,12 +81,21 @@ final class ServerUpgrade {
     seen.forEach((what, times) -> System.out.println("  " + times + " x " + what));
   }
 
-  private void assertEachWriteIsAppliedOnce(List<String> repeated, List<String> rejected) {
+  /** The row of each server in {@code rafty status} ends with the version of its library. */
+  private void awaitEachVersionInTheStatus() {
+    for (ServerProcess server : cluster.servers) {
+      String row = server.id() + " .* " + Pattern.quote(cluster.buildOf(server).version());
+      until("the version of " + cluster.nameOf(server) + " in the status",
+        () -> cluster.status().out().lines().anyMatch(line -> line.strip().matches(row)));
+    }
+  }
+
+  private void assertEachWriteIsAppliedOnce(List<String> repeated) {
     await(Future.all(cluster.loads.values().stream().map(load -> load.writers().stop()).toList()));
     cluster.loads.values().forEach(ServersUnderLoad::check);
     ServerProcess first = cluster.servers.get(0);
     List<String> journal = await(cluster.load.access().journal(first));
-    assertEquals(List.of(), Journals.faults(repeated, rejected, Map.of(first.id(), journal)));
+    assertEquals(List.of(), Journals.faults(repeated, List.of(), Map.of(first.id(), journal)));
     for (List<String> burst : orderedBursts) {
       assertEquals(burst, journal.stream().filter(Set.copyOf(burst)::contains).toList(), "the order of a burst");
     }
@@ -155,8 +165,7 @@ final class ServerUpgrade {
   }
 
   /** Under each leader, the client makes progress, and each server gets a whole burst of its own commands through. */
-  private void pipelineUnderEachLeader(PipelinedWriter pipelining, Build next) {
-    boolean hasOrder = cluster.servers.stream().allMatch(server -> cluster.buildOf(server).equals(next));
+  private void pipelineUnderEachLeader(PipelinedWriter pipelining) {
     for (ServerProcess leader : cluster.servers) {
       cluster.lead(leader);
       pipelining.awaitProgress("under server " + leader.id());
@@ -165,9 +174,7 @@ final class ServerUpgrade {
           List<String> burst = cluster.ask(sender, "/burst/burst" + bursts++).getJsonArray("acknowledged").stream()
             .map(String.class::cast).toList();
           pipelined.addAll(burst);
-          if (hasOrder) {
-            orderedBursts.add(burst);
-          }
+          orderedBursts.add(burst);
           return burst.size() == UpgradeServer.BURST;
         });
         note("a burst of %s under a leader of %s", cluster.buildOf(sender), cluster.buildOf(leader));

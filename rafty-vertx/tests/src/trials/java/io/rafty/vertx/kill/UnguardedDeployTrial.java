@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Deploys {@link VoucherServer}'s version 1 to three processes under load, as the manual's script does. Prints for each
@@ -55,22 +55,21 @@ class UnguardedDeployTrial {
   private Path folder;
 
   /** The server with the highest priority leads at first. It gets the leadership back after its restart. */
-  @ParameterizedTest(name = "the preferred leader is server {0} of 3, and the old library is {1}")
-  @CsvSource({"3,the working tree", "1,the working tree", "1,f0f00534"})
-  void unguardedCommandsPauseAndNothingIsLost(String preferred, String oldLibrary) throws IOException {
-    Build release = Build.released("f0f00534", List.of(VoucherServer.class));
-    Build next = release.workingTree();
+  @ParameterizedTest(name = "the preferred leader is server {0} of 3")
+  @ValueSource(strings = {"3", "1"})
+  void unguardedCommandsPauseAndNothingIsLost(String preferred) throws IOException {
+    Build build = Build.current();
     try (MixedCluster cluster = new MixedCluster(folder, VoucherServer.class, List.of())) {
       for (ServerProcess server : cluster.servers) {
-        start(cluster, server, oldLibrary.equals(release.name()) ? release : next, preferred, 0);
+        start(cluster, server, build, preferred, 0);
       }
       awaitHealth(cluster);
       List<Future<Void>> clients = IntStream.range(0, CLIENTS)
         .mapToObj(client -> Future.<Void>future(end -> place(cluster, client, end::complete))).toList();
       settle(cluster);
-      System.out.println("Server " + preferred + " is preferred, and the old library is " + oldLibrary);
+      System.out.println("Server " + preferred + " is preferred");
       for (ServerProcess server : cluster.servers) {
-        deploy(cluster, server, next, preferred);
+        deploy(cluster, server, build, preferred);
       }
       stopped = true;
       Future.all(clients).await();
@@ -93,10 +92,6 @@ class UnguardedDeployTrial {
     cluster.ask(server, "/status");
     long restartMillis = now() - began;
     awaitHealth(cluster);
-    if (server.id().equals(preferred)) {
-      // a leader of f0f00534 would not follow the priority of a server whose code is ahead
-      cluster.transferLeadership(server);
-    }
     settle(cluster);
     int upgraded = cluster.servers.indexOf(server) + 1;
     if (upgraded < cluster.servers.size()) {

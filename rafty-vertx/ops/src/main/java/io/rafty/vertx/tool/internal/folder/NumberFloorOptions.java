@@ -18,7 +18,7 @@ public final class NumberFloorOptions {
     + " positions of events are derived from this machine's clock, and have 16 digits.";
 
   /** The date of this build: {@code project.build.outputTimestamp}. */
-  static final Instant BUILT = Instant.parse("2026-11-23T00:00:00Z");
+  static final Instant BUILT = Instant.parse("2027-01-10T00:00:00Z");
 
   /** More numbers than a cluster can hand out in a millisecond, so that no counter overtakes the clock. */
   private static final long NUMBERS_PER_MILLI = 1000;
