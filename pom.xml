@@ -45,13 +45,15 @@
     <!-- exec:java runs in the examples alone, also where the library is built along with them -->
     <exec.skip>true</exec.skip>
     <exec.mainClass>io.rafty.vertx.examples.KeyValueExample</exec.mainClass>
-    <vertx.version>5.2.4</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
     <junit.version>6.1.3</junit.version>
     <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <micrometer.version>1.18.1</micrometer.version>
     <rocksdb.version>11.14.0</rocksdb.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <jackson-annotations.version>2.23</jackson-annotations.version>
     <kotlin.version>2.5.0</kotlin.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -84,6 +86,21 @@
         <scope>test</scope>
       </dependency>
       <dependency>
+        <!-- Both come before Vert.x, which selects older versions. -->
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson3.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-dependencies</artifactId>
         <version>${vertx.version}</version>
@@ -91,7 +108,17 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- the newest version that was to be had; only tests and an example use it -->
+        <!-- The next three are not available in ${vertx.version}, so they have their newest versions. -->
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-eventbus-bridge-common</artifactId>
+        <version>5.2.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-config</artifactId>
+        <version>5.2.4</version>
+      </dependency>
+      <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-config-yaml</artifactId>
         <version>5.2.3</version>

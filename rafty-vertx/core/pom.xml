@@ -24,6 +24,17 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-eventbus-bridge-common</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Only vertx-web needs it, but in a version that is not available. Applications get the one from here. -->
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-eventbus-bridge-common</artifactId>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>

@@ -19,7 +19,7 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-lang-kotlin-coroutines</artifactId>
-      <version>5.2.4</version>
+      <version>5.2.5</version>
     </dependency>
   </dependencies>
 

@@ -7,6 +7,7 @@
   <packaging>pom</packaging>
 
   <modules>
+    <!-- only for Quarkus 3, which runs on Vert.x 4 -->
     <module>relocated</module>
     <module>app</module>
   </modules>

@@ -16,8 +16,8 @@
   <properties>
     <java.version>25</java.version>
     <rafty-vertx.version>0.2.0-SNAPSHOT</rafty-vertx.version>
-    <!-- Only if Spring Boot would choose an older Netty, as 3.5 and the first releases of 4.0 do -->
-    <netty.version>4.2.20.Final</netty.version>
+    <!-- Spring Boot 3.5 and 4.0 choose an older Netty than Vert.x needs. With them, enable the next line. -->
+    <!-- <netty.version>4.2.22.Final</netty.version> -->
   </properties>
 
   <dependencies>
@@ -35,7 +35,7 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-health-check</artifactId>
-      <version>5.2.4</version>
+      <version>5.2.5</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

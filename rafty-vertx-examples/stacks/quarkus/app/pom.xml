@@ -8,7 +8,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <quarkus.version>3.27.0</quarkus.version>
+    <quarkus.version>4.0.2.1</quarkus.version>
   </properties>
 
   <dependencyManagement>
@@ -25,9 +25,9 @@
 
   <dependencies>
     <dependency>
-      <groupId>stack</groupId>
-      <artifactId>rafty-relocated</artifactId>
-      <version>1</version>
+      <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx</artifactId>
+      <version>0.2.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>

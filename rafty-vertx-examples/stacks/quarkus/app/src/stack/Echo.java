@@ -4,6 +4,9 @@ import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.Startup;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.inject.Singleton;
@@ -11,9 +14,7 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import java.util.List;
-import relocated.io.vertx.core.Future;
-import relocated.io.vertx.core.Vertx;
-import relocated.io.vertx.core.buffer.Buffer;
+import java.util.concurrent.TimeUnit;
 
 /** A server in Quarkus. The system properties {@code port} and {@code peers} are those of Raft. */
 @Startup
@@ -42,7 +43,7 @@ public class Echo {
 
   @PreDestroy
   void stop() {
-    vertx.close().await();
+    vertx.close().timeout(20, TimeUnit.SECONDS).await();
   }
   // end::bean[]
 }

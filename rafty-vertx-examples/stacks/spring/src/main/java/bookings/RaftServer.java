@@ -5,6 +5,7 @@ import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.page.ClusterPage;
 import io.vertx.core.Vertx;
+import java.util.concurrent.TimeUnit;
 
 /** Runs the node for as long as the Spring context lives, and ends the process if the node fails. */
 // tag::server[]
@@ -38,7 +39,7 @@ final class RaftServer implements AutoCloseable {
   /** Spring calls this after the web server has stopped. A leader first hands its leadership over. */
   @Override
   public void close() {
-    vertx.close().await();
+    vertx.close().timeout(20, TimeUnit.SECONDS).await();
   }
 }
 // end::server[]

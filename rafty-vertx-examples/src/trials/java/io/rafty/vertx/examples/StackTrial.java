@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -33,6 +32,10 @@ class StackTrial {
   private static final Path ROOT = Newcomer.ROOT;
   private static final Path KEPT = Path.of("target", "stacks").toAbsolutePath();
   private static final Duration AT_MOST = Duration.ofMinutes(14);
+  private static final String QUARKUS = "java -Dquarkus.http.host=localhost -Dquarkus.http.port=$http $raft"
+    + " -jar app/target/quarkus-app/quarkus-run.jar";
+  /** An option of {@code sed} that enables the Spring project's property for Netty. */
+  private static final String WITH_NETTY = "-e 's/<!-- \\(<netty.*>\\) -->/\\1/'";
 
   /** {@code build} leaves the class path in {@code cp}, and {@code run} starts a class of the project with it. */
   private static final String TOOLS = """
@@ -57,7 +60,7 @@ class StackTrial {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"5.1.0", "5.2.4"})
+  @ValueSource(strings = {"5.1.0", "5.2.4", "5.2.5"})
   void serversClientAndClusterManagerRunOnVertx(String version) throws IOException {
     List<Integer> ports = FreePorts.take(5);
     in("plain", step("build compile -Dvertx.version=" + version + "; grep -o 'vertx-core-[0-9.]*jar' cp",
@@ -95,19 +98,21 @@ class StackTrial {
   @Test
   void springBoot3NeedsANewerNettyAndAnotherImport() throws IOException {
     in("spring", springServers(1), step("""
-      sed -i.old 's/>4.2.1</>3.5.7</' pom.xml
+      sed -i.old %s -e 's/>4.2.1</>3.5.7</' pom.xml
       sed -i.old 's/boot.health.contributor/boot.actuate.health/' src/main/java/bookings/RaftConfiguration.java
-      mvn package; echo $?""", "0"), step("""
+      mvn package; echo $?""".formatted(WITH_NETTY), "0"), step("""
       sed -i.old /netty.version/d pom.xml; mvn clean package -DskipTests
       start 0; wait ${pid[0]}; grep -om1 'NoClassDefFoundError: .*' s0.log""", "NoClassDefFoundError: io/netty/…"));
   }
 
   @ParameterizedTest
-  @CsvSource({"4.2.1, -e /netty.version/d", "4.0.0, ''"})
-  void springBoot4NeedsANewerNettyOnlyInEarlyReleases(String version, String withoutNetty) throws IOException {
+  @ValueSource(strings = {"4.2.1", "4.0.0"})
+  void springBoot4NeedsANewerNettyOnlyInEarlyReleases(String version) throws IOException {
     in("spring", step("""
       sed -i.old %s -e 's/>4.2.1</>%s</' pom.xml; build package; echo $?
-      grep -o 'spring-boot-[0-9.]*jar' cp""".formatted(withoutNetty, version), "0\nspring-boot-" + version + ".jar"));
+      grep -o 'spring-boot-[0-9.]*jar' cp; grep -o 'netty-common-[0-9.]*Final' cp"""
+      .formatted(version.equals("4.0.0") ? WITH_NETTY : "", version),
+      "0\nspring-boot-" + version + ".jar\nnetty-common-4.2.22.Final"));
   }
 
   @Test
@@ -144,10 +149,16 @@ class StackTrial {
   }
 
   @Test
+  void quarkus4() throws IOException {
+    in("quarkus", step("mvn package -pl app -Dquarkus.analytics.disabled=true; echo $?", "0"), twoServers(QUARKUS));
+  }
+
+  @Test
   void quarkus3WithARelocatedJar() throws IOException {
-    in("quarkus", step("mvn package -Dquarkus.analytics.disabled=true; echo $?", "0"),
-      twoServers("java -Dquarkus.http.host=localhost -Dquarkus.http.port=$http $raft"
-        + " -jar app/target/quarkus-app/quarkus-run.jar"));
+    in("quarkus", step("""
+      perl -0pi -e 's/>io.rafty</>stack</; s/>rafty-vertx<(.*?<version>)[^<]*/>rafty-relocated<${1}1/s' app/pom.xml
+      sed -i.old 's/import io.vertx/import relocated.io.vertx/' app/src/stack/Echo.java
+      mvn package -Dquarkus.version=3.40.2.1 -Dquarkus.analytics.disabled=true; echo $?""", "0"), twoServers(QUARKUS));
   }
 
   @Test
@@ -172,7 +183,7 @@ class StackTrial {
       }
     }
     for (String word : page.split("[^\\d.]+")) {
-      assertTrue(!word.matches("\\d+\\.\\d+\\.\\d+") || sources.contains(word), word);
+      assertTrue(!word.matches("\\d+(\\.\\d+){2,}") || sources.contains(word), word);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.rafty.vertx.examples.cluster;
 
 import io.vertx.core.Vertx;
+import java.util.concurrent.TimeUnit;
 
 /** Start this several times: the processes on one machine form a cluster without any configuration. */
 public final class ClusteredApplication {
@@ -11,7 +12,7 @@ public final class ClusteredApplication {
     try {
       // tag::start[]
       Vertx vertx = Vertx.builder().buildClustered().await();
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().timeout(20, TimeUnit.SECONDS).await()));
       vertx.deployVerticle(new Greeter()).await();
       vertx.deployVerticle(new Frontend()).await();
       // end::start[]

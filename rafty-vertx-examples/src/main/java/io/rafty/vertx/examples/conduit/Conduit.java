@@ -12,6 +12,7 @@ import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.time.Clock;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** Runs one server. {@link RaftEnvironment} lists its variables, and all servers share {@code CONDUIT_SECRET}. */
 public final class Conduit {
@@ -21,7 +22,7 @@ public final class Conduit {
 
   public static void main(String[] args) {
     Vertx vertx = Vertx.vertx();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().timeout(20, TimeUnit.SECONDS).await()));
     try {
       start(vertx, System.getenv(), Passwords.ROUNDS).ended().await();
     } catch (Throwable failure) {

@@ -16,6 +16,7 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -86,7 +87,7 @@ public final class StoreServer {
       .setPeers(List.of(args).subList(2, args.length));
     Vertx vertx = Vertx.vertx();
     RaftVerticle raft = create(vertx, options, Path.of("data", "store-" + args[0]));
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().timeout(20, TimeUnit.SECONDS).await()));
     try {
       vertx.deployVerticle(raft).compose(id -> raft.node().ended()).await();
     } catch (Throwable failure) {
