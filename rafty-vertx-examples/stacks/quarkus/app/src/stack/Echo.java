@@ -43,7 +43,7 @@ public class Echo {
 
   @PreDestroy
   void stop() {
-    vertx.close().timeout(20, TimeUnit.SECONDS).await();
+    vertx.close().timeout(30, TimeUnit.SECONDS).await();
   }
   // end::bean[]
 }

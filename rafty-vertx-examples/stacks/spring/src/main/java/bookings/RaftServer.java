@@ -39,7 +39,7 @@ final class RaftServer implements AutoCloseable {
   /** Spring calls this after the web server has stopped. A leader first hands its leadership over. */
   @Override
   public void close() {
-    vertx.close().timeout(20, TimeUnit.SECONDS).await();
+    vertx.close().timeout(30, TimeUnit.SECONDS).await();
   }
 }
 // end::server[]

@@ -21,8 +21,10 @@ class GracePeriodTest {
 
   @Test
   void theGracePeriodsCoverRequestsJobsAndTheTransferOfLeadership() throws IOException {
-    long needed = seconds("starter/src/main/java/example/Inventory.java", "server.shutdown(") + WAIT_FOR_JOBS_SECONDS
-      + RaftOptions.DEFAULT_REQUEST_TIMEOUT / 1_000;
+    String starter = "starter/src/main/java/example/Inventory.java";
+    long close = seconds(starter, "vertx.close().timeout(");
+    assertTrue(close > WAIT_FOR_JOBS_SECONDS + RaftOptions.DEFAULT_REQUEST_TIMEOUT / 1_000);
+    long needed = seconds(starter, "SECONDS).timeout(") + close;
     String chart = "kubernetes/chart/templates/statefulset.yaml";
 
     assertTrue(seconds(chart, "terminationGracePeriodSeconds: ") - seconds(chart, "[sleep, \"") > needed);

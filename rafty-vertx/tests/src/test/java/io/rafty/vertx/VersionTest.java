@@ -88,7 +88,7 @@ class VersionTest {
   @Test
   void aWrongVersionOrDateChangesNothing() throws IOException, InterruptedException {
     assertEquals(List.of(2, 2, 2),
-      List.of(setVersion("v1.2", date), setVersion("1.2.0", "2001-13-01"), setVersion("1.2.0", "2999-01-01")));
+      List.of(setVersion("v1.2", date), setVersion("1.2.0", "2001-02-31"), setVersion("1.2.0", "2999-01-01")));
     assertEquals(List.of(), changedFiles());
   }
 }

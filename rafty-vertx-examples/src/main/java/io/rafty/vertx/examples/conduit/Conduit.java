@@ -22,7 +22,7 @@ public final class Conduit {
 
   public static void main(String[] args) {
     Vertx vertx = Vertx.vertx();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().timeout(20, TimeUnit.SECONDS).await()));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().timeout(30, TimeUnit.SECONDS).await()));
     try {
       start(vertx, System.getenv(), Passwords.ROUNDS).ended().await();
     } catch (Throwable failure) {

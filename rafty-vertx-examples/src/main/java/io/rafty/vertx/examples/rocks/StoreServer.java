@@ -87,7 +87,7 @@ public final class StoreServer {
       .setPeers(List.of(args).subList(2, args.length));
     Vertx vertx = Vertx.vertx();
     RaftVerticle raft = create(vertx, options, Path.of("data", "store-" + args[0]));
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().timeout(20, TimeUnit.SECONDS).await()));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().timeout(30, TimeUnit.SECONDS).await()));
     try {
       vertx.deployVerticle(raft).compose(id -> raft.node().ended()).await();
     } catch (Throwable failure) {

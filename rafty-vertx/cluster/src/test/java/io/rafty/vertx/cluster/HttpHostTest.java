@@ -241,7 +241,7 @@ class HttpHostTest {
     String message = failure(nodes.starting(options, new VertxOptions()));
 
     for (String part : List.of("0.0.0.0:" + options.getPort(), "RAFTY_CLUSTER_SECURITY_SECRET_PATH",
-      "RAFTY_CLUSTER_SECURITY_INSECURE", "three rolling restarts", "event bus")) {
+      "RAFTY_CLUSTER_SECURITY_INSECURE", "two rolling restarts", "event bus")) {
       assertTrue(message.contains(part), message);
     }
     assertFalse(Files.exists(data));

@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import static io.rafty.vertx.Waiting.await;
+import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +96,24 @@ class WireNegotiationTest {
     assertEquals(String.valueOf(WireVersion.NEWEST), await(offered.future()));
     assertTrue(failure.getMessage().contains(UPGRADE_STEP), failure::getMessage);
     assertFalse(firstMessage.future().isComplete(), "a message has arrived");
+  }
+
+  @Test
+  void aPeerDoesNotFallBackToBatchesForAnOldServerWhoseStreamsAreSlow() {
+    AtomicInteger probes = new AtomicInteger();
+    AtomicInteger messages = new AtomicInteger();
+    HttpServer old = world.serve(request -> request.exceptionHandler(reset -> { }).body().onSuccess(body -> {
+      (body.length() == 0 ? probes : messages).incrementAndGet();
+      request.response().putHeader("content-type", WireCodec.CONTENT_TYPE).putHeader(VERSION, "2").end();
+    }));
+    world.options.setHeartbeatInterval(10).setMinElectionTimeout(50).setMaxElectionTimeout(100);
+    HttpPeer peer = world.peer(old.actualPort());
+
+    // the fallback begins after two streams, and with at most four probes
+    until("more probes than a fallback needs", () ->
+      await(peer.requestVote(HttpWorld.vote(1)).otherwiseEmpty().map(_ -> probes.get() > 4 || messages.get() > 0)));
+
+    assertEquals(0, messages.get());
   }
 
   @Test

@@ -479,7 +479,7 @@ final class LeaderCommandExecutor<S, E> {
       Optional.of(new CommandHandlerOutcome.Bug(name, thrown)));
   }
 
-  /** Sets a timer aside without a log entry. A later entry marks it, as soon as all members can read the mark. */
+  /** Sets a timer aside without a log entry. A later entry marks it. */
   private CommandHandlerOutcome timerFailed(String name, Due timer, Throwable thrown) {
     TimerFailure failure = thrown instanceof StatementLimitError stop && stop.isTimeout() ? TimerFailure.TIMEOUT
       : TimerFailure.EXCEPTION;

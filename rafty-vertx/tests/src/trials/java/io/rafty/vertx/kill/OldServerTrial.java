@@ -66,6 +66,7 @@ class OldServerTrial {
 
   /** The outsider gets no entry while the others commit, and the server of the working tree says why. */
   private static void assertIsKeptOut(MixedCluster cluster, ServerProcess outsider, ServerProcess current) {
+    until("the start of server " + outsider.id(), () -> cluster.ask(outsider, "/status").getBoolean("running"));
     final long before = cluster.ask(outsider, "/status").getLong("lastIndex");
     until("the upgrade step in the log of server " + current.id(), () -> current.printed().contains(STEP));
     cluster.load.awaitAcknowledgements("without server " + outsider.id());

@@ -20,7 +20,7 @@ public enum HeapShare {
   QUEUED_ANSWERS(64),
   /** The events that all services keep for their readers and consumers: see {@link EventMemory}. */
   EVENTS(16),
-  /** Events on their way to browsers: those of change feeds, and those of the cluster page. */
+  /** Events of change feeds on their way to browsers. */
   EVENT_STREAMS(64),
   /** Open connections with their headers. This share determines the default of {@code maxConnections}. */
   CONNECTIONS(16),

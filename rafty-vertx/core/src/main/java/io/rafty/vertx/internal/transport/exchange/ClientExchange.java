@@ -229,8 +229,11 @@ public final class ClientExchange {
       return;
     }
     try {
-      int common = WireVersion.agreed(response.getHeader(WireVersion.HEADER));
-      version = !batch && type.equals(Frames.OF_SERVERS) ? WireVersion.ofServerStream(common) : common;
+      String named = response.getHeader(WireVersion.HEADER);
+      // a proxy that buffers may drop the header, and a batch needs none
+      boolean showsRelease =
+        type.equals(Frames.OF_SERVERS) && version == WireVersion.NEWEST && !(batch && named == null);
+      version = showsRelease ? WireVersion.ofRecentServer(WireVersion.agreed(named)) : WireVersion.agreed(named);
     } catch (RuntimeException e) {
       broken(e);
       return;

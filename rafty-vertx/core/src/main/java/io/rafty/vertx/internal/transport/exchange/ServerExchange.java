@@ -99,7 +99,7 @@ public final class ServerExchange {
     this.batch = kind == Kind.SERVER_BATCH;
     this.limits = limits;
     int common = WireVersion.agree(request.getHeader(WireVersion.HEADER));
-    this.version = kind == Kind.SERVER_STREAM ? WireVersion.ofServerStream(common) : common;
+    this.version = kind == Kind.SERVER_STREAM ? WireVersion.ofRecentServer(common) : common;
     this.frames = new FrameReader(limits.accepted());
     this.share = MemoryLimit.SHARED.open(context, !client, this::stalled);
     this.unread = client ? MemoryLimit.UNREAD.open(context, ConnectionLoad.of(request))

@@ -124,7 +124,7 @@ public final class BufferingProxyFallback {
 
   /** Sends an empty batch, and runs the action if it is answered. */
   private void probe(Runnable answered) {
-    connect(exchangeFactory.batch(new ClientExchange.Owner() {
+    connect(exchangeFactory.probe(new ClientExchange.Owner() {
       @Override
       public void ended(ClientExchange probe, String why) {
         if (why.isEmpty()) {

@@ -34,6 +34,11 @@ public record HttpExchangeFactory(Context context, HttpClient client, String add
     return ClientExchange.batch(context, post("/batch"), limits.wire(), WireVersion.CHECKSUMS, owner);
   }
 
+  /** A batch that stays empty. It can therefore offer the newest version, and fails if the server is too old. */
+  ClientExchange probe(ClientExchange.Owner owner) {
+    return ClientExchange.batch(context, post("/batch"), limits.wire(), WireVersion.NEWEST, owner);
+  }
+
   /** True if the server's host name no longer resolves to the address of this open exchange. */
   Future<Boolean> hasMoved(ClientExchange exchange) {
     return hasLeft.apply(post(""), exchange::remoteAddress);

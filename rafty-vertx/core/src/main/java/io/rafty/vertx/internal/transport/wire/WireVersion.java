@@ -63,13 +63,13 @@ public final class WireVersion {
   }
 
   /**
-   * Refuses a stream between servers in a version that only releases before 21e07575 use there. Such a server would stop
-   * at entries that it cannot read, or apply a retry twice. The other routes have no agreement that shows the release.
+   * Refuses a server that has named its newest version, if that shows a release before 21e07575. Such a server would
+   * stop at entries that it cannot read, or apply a retry twice. Only streams and empty batches name that version.
    *
    * @return the same version
    * @throws MalformedMessageException if the version is too old
    */
-  public static int ofServerStream(int version) {
+  public static int ofRecentServer(int version) {
     if (version < BATCHES) {
       throw new MalformedMessageException("a server that knows only message version " + version + " is too old to join"
         + " servers of this release: upgrade that server to release 21e07575 first, as the changelog describes");
