@@ -15,6 +15,7 @@ import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvRoutes;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.message.ScopedCommand;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceCall;
@@ -35,8 +36,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,12 +88,19 @@ class UserKeysTest {
       case "nameless", "team-nameless" -> principal;
       case "numeric" -> principal.put("sub", 17);
       case "empty" -> principal.put("sub", "");
-      default -> principal.put("sub", name);
-    }));
+      case "only-a-name" -> principal.put("username", "ann");
+      case "id-token" -> principal.put("username", "robert");
+      default -> name.contains("/") ? principal.put("sub", name.split("/")[0]).put("username", name.split("/")[1])
+        : principal.put("sub", name);
+    }, name.equals("id-token") ? JsonObject.of("idToken", JsonObject.of("sub", "bob")) : new JsonObject()));
   }
 
   private void mount(Router router, ServiceNode<Void> payments) {
     router.post("/pay").handler(context -> payments.serve(context, () -> payments.request(context, new Pay(1))));
+    router.post("/pay/:amounts").handler(context -> payments.serve(context, () ->
+      Future.all(Stream.of(context.pathParam("amounts").split(","))
+        .map(amount -> payments.request(context, new Pay(Long.parseLong(amount)))).toList())
+        .map(all -> all.<Long>list())));
   }
 
   @BeforeEach
@@ -179,11 +189,32 @@ class UserKeysTest {
 
     assertEquals(first, pay("team-nameless"));
     String key = "scoped-370cba91829fc19d74df466bf08cd937a0ec5933a49dddf8b36a940785392a3b";
-    assertEquals(first.body(), server.node().request(key, PAY).await().toString());
+    assertEquals(first.body(), server.node().endpoint()
+      .request("", new ScopedCommand(key, key, key, OptionalLong.empty(), true, PAY)).await().toString());
+    assertThrows(IllegalArgumentException.class, () -> server.node().request(key, PAY).await());
+  }
+
+  @Test
+  void theScopeIsTheClaimSubWhateverTheUserIsCalled() {
+    assertNotEquals(pay("north/admin"), pay("south/admin"));
+    assertEquals(pay("north/admin"), pay("north/renamed"));
+    assertEquals(pay("17"), pay("numeric"));
+    assertEquals(pay("ann"), pay("only-a-name"));
+    assertEquals(pay("bob"), pay("id-token"));
+  }
+
+  @Test
+  void eachCommandOfARequestIsAppliedOnceAndAnotherRetryIsRejected() {
+    Response first = send(HttpMethod.POST, "/pay/1,1,2", "ann", Buffer.buffer());
+
+    assertEquals(new Response(200, "[1,2,3]"), first);
+    assertEquals(first, send(HttpMethod.POST, "/pay/1,1,2", "ann", Buffer.buffer()));
+    assertEquals(422, send(HttpMethod.POST, "/pay/1,2,2,2", "ann", Buffer.buffer()).status());
+    assertEquals(new Response(200, "4"), pay("bob"));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"nameless", "numeric", "empty"})
+  @ValueSource(strings = {"nameless", "empty"})
   void theKeyOfAUserWithoutASubjectIsRejected(String user) {
     for (Response response : List.of(pay(user), send(HttpMethod.POST, "/command", user, PAY),
       send(HttpMethod.PUT, "/kv/a", user, PAY))) {

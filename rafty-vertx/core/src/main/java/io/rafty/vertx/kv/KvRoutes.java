@@ -148,7 +148,7 @@ public final class KvRoutes {
     return read(context).map(KvResult::version).compose(version ->
       !condition.matches(version) || !condition.matchesNone(version)
         ? Future.succeededFuture(KvResult.of(KvResult.Status.CONDITION_FAILED, version))
-        : request(context, ofVersion.apply(version)).compose(result ->
+        : node.request(ofVersion.apply(version)).compose(result ->
           result.status() == KvResult.Status.CONDITION_FAILED
             ? readAndWrite(context, condition, ofVersion, attempts - 1) : Future.succeededFuture(result)));
   }

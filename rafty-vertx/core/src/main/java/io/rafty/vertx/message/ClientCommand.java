@@ -28,6 +28,9 @@ public record ClientCommand(String session, long number, long lowest, long since
       throw new IllegalArgumentException("a session or key must have 1 to " + FixedLimits.MAX_KEY_CHARS
         + " printable ASCII characters without spaces, not '" + session + "'");
     }
+    if (number == 0) {
+      FixedLimits.requireCallerKey(session);
+    }
     if (lowest < Math.min(1, number) || number < lowest || number - lowest >= FixedLimits.SESSION_WINDOW || since < 0) {
       throw new IllegalArgumentException("the numbers of a client's command are not valid: number " + number
         + ", lowest " + lowest + ", since " + since);

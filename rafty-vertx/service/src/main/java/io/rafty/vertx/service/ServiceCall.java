@@ -2,11 +2,13 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.http.IdempotencyKey;
+import io.rafty.vertx.internal.transport.exchange.CallerKey;
 import io.rafty.vertx.internal.transport.exchange.RouteCommands;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,15 +36,20 @@ public final class ServiceCall {
    * @param scope identifies the caller, so that different callers can use the same key: see
    *     {@link IdempotencyKey#scope}
    * @param headers returns a header of the request by its name, or null. This method reads {@code Idempotency-Key} and
-   *     {@code Idempotency-Since}. A key stands for one command, so a second, different command of the request fails
-   *     with {@code KEY_REUSED}
+   *     {@code Idempotency-Since}. Each command of the request is applied once, as {@link IdempotencyKey} describes
    */
   public static ServiceCall create(String scope, Function<String, @Nullable String> headers) {
     return new ServiceCall(scope, headers.apply(IdempotencyKey.HEADER), headers.apply(IdempotencyKey.SINCE_HEADER));
   }
 
   Future<Buffer> send(ReplicatedMachine machine, Buffer command) {
-    return commands.track(IdempotencyKey.request(scope, key, since, machine, command));
+    return key == null ? commands.send(machine, command)
+      : commands.send(CallerKey.of(scope, key, since), machine, command);
+  }
+
+  /** Notes a command that was rejected before it was encoded. */
+  Future<Buffer> rejected(ReplicatedMachine machine, Supplier<Buffer> command, Future<Buffer> rejection) {
+    return key == null ? rejection : commands.rejected(machine, command, rejection);
   }
 
   boolean mayHaveTakenEffect() {

@@ -12,7 +12,6 @@ import io.rafty.vertx.internal.util.ExceptionSafeCalls;
 import io.rafty.vertx.service.internal.json.TypeSerializer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.ext.web.RoutingContext;
@@ -70,12 +69,12 @@ public final class ServiceNode<E> {
   }
 
   /**
-   * Sends a command with the {@link IdempotencyKey} of an HTTP request, if the request has a key. Unless the command is
+   * Sends the next command of an HTTP request, with its {@link IdempotencyKey} if it has one. Unless the command is
    * rejected, a later failure of the same HTTP request is served with 504 in place of 503, because 503 tells the caller
    * that nothing was changed.
    */
   public <R> Future<R> request(RoutingContext context, Command<R> command) {
-    return decoded(command, RouteCommands.track(context, submit(context, command)));
+    return decoded(command, submit(context, command));
   }
 
   /**
@@ -83,7 +82,9 @@ public final class ServiceNode<E> {
    * {@link #errorOf}. An invalid command fails the Future, instead of throwing an exception.
    */
   public <R> Future<R> request(ServiceCall call, Command<R> command) {
-    return ExceptionSafeCalls.call(() -> send(command, bytes -> call.send(machine, bytes)));
+    Supplier<Buffer> bytes = () -> service.commands().encode(command);
+    return ExceptionSafeCalls.call(() -> decoded(command, rejectIfFull(0)
+      .map(rejection -> call.rejected(machine, bytes, rejection)).orElseGet(() -> call.send(machine, bytes.get()))));
   }
 
   /** As {@link ReplicatedMachine#read}. */
@@ -115,10 +116,11 @@ public final class ServiceNode<E> {
     if (rejected.isEmpty()) {
       return IdempotencyKey.request(context, machine, service.commands().encode(command));
     }
-    if (context.request().headers().contains(IdempotencyKey.HEADER)) {
-      context.response().putHeader(IdempotencyKey.APPLIED_HEADER, Long.toString(machine.node().state().lastApplied()));
+    if (!context.request().headers().contains(IdempotencyKey.HEADER)) {
+      return rejected.get();
     }
-    return rejected.get();
+    context.response().putHeader(IdempotencyKey.APPLIED_HEADER, Long.toString(machine.node().state().lastApplied()));
+    return RouteCommands.of(context).rejected(machine, () -> service.commands().encode(command), rejected.get());
   }
 
   private Optional<Future<Buffer>> rejectIfFull(long expectedBytes) {
@@ -144,10 +146,7 @@ public final class ServiceNode<E> {
    */
   public void serve(RoutingContext context, Command<?> command) {
     OutputType output = service.outputOf(command);
-    Future<Buffer> result = ExceptionSafeCalls.call(() -> submit(context, command));
-    // only a GET request needs tracking, because a request with another method is assumed to have sent a command
-    boolean looksLikeRead = HttpMethod.GET.equals(context.request().method());
-    responses.respond(context, (looksLikeRead ? RouteCommands.track(context, result) : result)
+    responses.respond(context, ExceptionSafeCalls.call(() -> submit(context, command))
       .map(stored -> HttpResponseWriter.showResult(context, output, stored)), output);
   }
 

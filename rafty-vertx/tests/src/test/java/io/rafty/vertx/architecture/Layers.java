@@ -157,7 +157,8 @@ final class Layers {
     // an answer counts against the memory limit until it has been written into its frame
     new Row(".http.RouteService", ".internal.node.admission.QueuedAnswer"),
     // a route that has sent a command must not respond that nothing was changed
-    new Row(".service.(ServiceNode|ServiceCall|HttpResponseWriter)", ".internal.transport.exchange.RouteCommands"),
+    new Row(".service.(ServiceNode|ServiceCall|HttpResponseWriter)",
+      ".internal.transport.exchange.(RouteCommands|CallerKey)"),
     // the only class that asks the JVM about its garbage collections
     new Row(".internal.memory.JvmHeapMeter", "java.lang.management.*"),
     // the routes of a service may have their own error bodies

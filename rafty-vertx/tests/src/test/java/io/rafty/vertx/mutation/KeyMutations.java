@@ -22,6 +22,10 @@ final class KeyMutations {
     "ofTwoConcurrentCommandsWithTheSameKeyOneIsRejected", "a reused key is rejected");
   private static final UnitTestTrial SCOPES =
     new UnitTestTrial("scenario/commands/KeyScopeUpgradeTest", "noRetryIsAppliedTwice", "each user has its own keys");
+  private static final UnitTestTrial SUBJECTS = new UnitTestTrial("scenario/commands/SubjectScopeUpgradeTest",
+    "noRetryIsAppliedTwiceWheneverTheSwitchComes", "no retry is applied twice in an upgrade");
+  private static final UnitTestTrial POSITIONS = new UnitTestTrial("scenario/commands/SeveralCommandsTest",
+    "eachCommandOfARequestIsAppliedOnce", "each command of a request is applied once");
 
   private KeyMutations() {
   }
@@ -58,8 +62,16 @@ final class KeyMutations {
         "Long.highestOneBit(timeout)", "0"),
       REUSE.catches("A key with other bytes gets the result of the first command", "session/SessionMachine",
         "reused(known.get(), index)", "before.get()"),
-      SCOPES.catches("All users share their keys", "node/commands/RequestTable", "ofKey(command.scopedKey())",
-        "ofKey(command.key())"));
+      SCOPES.catches("All users share their keys", "session/KeyScopes", "if (!key.hasScope()) {",
+        "if (!(key = Forms.of(key.unscoped)).hasScope()) {"),
+      SUBJECTS.catches("A leader takes the old form of a key after the format switch", "node/machine/Applier",
+        "formats.requireNoSwitch();", ""),
+      SUBJECTS.catches("A key forgets its old form at the format switch", "session/KeyScopes",
+        "subjectFloor < subjectScopesEnd()", "false"),
+      POSITIONS.catches("All commands of a request have the same key", "transport/exchange/RouteCommands",
+        "key.at(position)", "key"),
+      POSITIONS.catches("A command follows one whose outcome is unknown", "transport/exchange/KeyPositions",
+        "!(last.get().failure instanceof CommandFailedException)", "false"));
   }
 
   private static Mutation underFaults(String name, String file, String text, String instead, String... caught) {

@@ -39,7 +39,7 @@ record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier end
       cluster.judges().observeRequest(from, server, arrived);
     }
     return kind.method().apply(node, arrived)
-      .map(answer -> cluster.plant().response(server.id(), from.id(), arrived, answer))
+      .map(answer -> cluster.response(server.id(), from.id(), arrived, answer))
       .andThen(end -> {
         if (end.succeeded() && foreign) {
           cluster.judges().observeForeignResponse(server, from, end.result());

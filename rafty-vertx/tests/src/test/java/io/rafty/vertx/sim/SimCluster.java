@@ -46,6 +46,7 @@ public final class SimCluster {
   private Supplier<StateMachine> machines = Journal::new;
   private boolean unwrapped;
   private LongSupplier diskLatency = () -> 150;
+  private final PreviousRelease previousRelease = new PreviousRelease();
   private Plant plant = Plant.NONE;
   private double late;
   private boolean hasUnrelatedClocks;
@@ -373,6 +374,16 @@ public final class SimCluster {
   /** Checks all events against the invariants. */
   public Judges judges() {
     return judges;
+  }
+
+  /** The servers that look like those of the previous release. Add some before the start to delay the format switch. */
+  public PreviousRelease previousRelease() {
+    return previousRelease;
+  }
+
+  /** Returns a response as it arrives at {@code to}. */
+  <T> T response(String from, String to, Object request, T message) {
+    return plant.response(from, to, request, previousRelease.response(from, to, request, message));
   }
 
   Plant plant() {

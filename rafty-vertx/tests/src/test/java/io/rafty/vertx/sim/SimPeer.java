@@ -69,7 +69,7 @@ final class SimPeer implements Peer, PeerRequestAdapter, BuiltInMarker {
       kind.method().apply(to.node().endpoint(), arrived).onComplete(result -> {
         Buffer reply;
         if (result.succeeded()) {
-          A given = cluster.plant().response(to.id(), from.id(), arrived, result.result());
+          A given = cluster.response(to.id(), from.id(), arrived, result.result());
           if (foreign) {
             cluster.judges().observeForeignResponse(to, from, given);
           } else {

@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Internals;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
@@ -518,5 +519,10 @@ public final class SimServer {
   /** Sets the addresses that the next process knows. */
   public void seeds(List<String> addresses) {
     seeds = addresses;
+  }
+
+  /** True if this server has applied the entry that turns on the formats of this release. */
+  public boolean hasFormatSwitch() {
+    return Internals.isSet(node(), "context.machine.table.switchedAt");
   }
 }

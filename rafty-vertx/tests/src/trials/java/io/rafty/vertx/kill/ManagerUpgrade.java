@@ -21,7 +21,7 @@ import java.util.Set;
 
 /**
  * Upgrades and downgrades three {@link UpgradeNode}s as the manual describes: a node stops only when all nodes are
- * ready. Nodes with data folders are then upgraded a second time, when their saved markers are outdated.
+ * ready.
  */
 final class ManagerUpgrade implements AutoCloseable {
 
@@ -54,15 +54,12 @@ final class ManagerUpgrade implements AutoCloseable {
     load.writers().start(CLIENTS, PAUSE_MILLIS);
     useEveryNode();
 
-    rollTo(release.workingTree());
+    // a downgrade is possible only until the last node is upgraded
+    rollTo(release.workingTree(), nodes.subList(0, NODES - 1));
+    rollTo(release, nodes.subList(0, NODES - 1));
+    rollTo(release.workingTree(), nodes);
     if (onDisk) {
-      awaitSavedMarkersAfter(0);
-      rollTo(release);
-      long outdated = nodes.stream().mapToLong(this::lastSavedMarker).max().orElseThrow();
-      rollTo(release.workingTree());
-      awaitSavedMarkersAfter(outdated);
-    } else {
-      rollTo(release);
+      nodes.forEach(node -> until("node " + node.id() + " to save a marker", () -> lastSavedMarker(node) > 0));
     }
 
     await(load.writers().stop());
@@ -71,8 +68,8 @@ final class ManagerUpgrade implements AutoCloseable {
       + load.writers().summary());
   }
 
-  private void rollTo(Build build) throws IOException {
-    for (ServerProcess node : nodes) {
+  private void rollTo(Build build, List<ServerProcess> some) throws IOException {
+    for (ServerProcess node : some) {
       node.stop();
       load.awaitAcknowledgements("without node " + node.id());
       start(node, build);
@@ -80,12 +77,6 @@ final class ManagerUpgrade implements AutoCloseable {
       build.assertIsAt(ask(node, "/process").getString("library"));
       useEveryNode();
     }
-  }
-
-  /** After all nodes have restarted, an upgraded node leads, and so has written a marker. */
-  private void awaitSavedMarkersAfter(long index) {
-    nodes.forEach(node -> until("node " + node.id() + " to save a marker after entry " + index,
-      () -> lastSavedMarker(node) > index));
   }
 
   /** The index of the last marker in the file of that node; 0 if there is none. */

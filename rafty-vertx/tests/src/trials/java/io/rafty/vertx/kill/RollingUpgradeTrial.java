@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades three processes under load from 21e07575 to the working tree, one after the other, and downgrades them
- * again. No write may be lost or applied twice. The release is built from the repository's history;
+ * Upgrades three processes under load from 21e07575 to the working tree, one after the other, with a downgrade in
+ * between. No write may be lost or applied twice. The release is built from the repository's history;
  * {@code -Drafty.upgrade.from=COMMIT,COMMIT} selects later commits instead.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Upgrades and downgrades servers that keep their folders, with or without groups. */
+/** Upgrades servers that keep their folders, with or without groups, and downgrades one of them in between. */
 final class ServerUpgrade {
 
   /** The name of a group that gets no steady load. */
@@ -57,14 +57,14 @@ final class ServerUpgrade {
     repeating.start(CALLERS);
     PipelinedWriter pipelining = new PipelinedWriter(cluster.vertx, cluster.addresses(), cluster.group);
 
-    for (Build build : List.of(next, release)) {
-      for (ServerProcess server : cluster.servers) {
-        replace(server, build);
-        awaitEachVersionInTheStatus();
-        wakeTheIdleGroup();
-        pipelineUnderEachLeader(pipelining);
-        loseEachLeader();
-      }
+    // a downgrade is possible only until the last server is upgraded
+    for (Map.Entry<Integer, Build> step : List.of(Map.entry(0, next), Map.entry(1, next), Map.entry(2, release),
+      Map.entry(1, release), Map.entry(1, next), Map.entry(2, next))) {
+      replace(cluster.servers.get(step.getKey()), step.getValue());
+      awaitEachVersionInTheStatus();
+      wakeTheIdleGroup();
+      pipelineUnderEachLeader(pipelining);
+      loseEachLeader();
     }
 
     List<String> repeated = new ArrayList<>(repeating.stop());

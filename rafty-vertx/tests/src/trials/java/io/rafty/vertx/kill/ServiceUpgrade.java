@@ -47,26 +47,28 @@ final class ServiceUpgrade implements AutoCloseable {
     }
     step("all servers run " + release.name(), () -> lead(cluster.servers.get(0)));
     Build next = release.workingTree();
-    replaceAll(release, next);
-    replaceAll(next, release);
-    checks.awaitTimers(cluster.servers.get(0));
-    checks.assertAll(members, clients.acknowledged());
-  }
-
-  private void replaceAll(Build from, Build to) throws IOException {
     ServerProcess first = cluster.servers.get(0);
     ServerProcess second = cluster.servers.get(1);
     ServerProcess last = cluster.servers.get(2);
-    replace(first, to, false);
+    replace(first, next, false);
     leadInTurn(first, last);
     sendSnapshot(last, first);
 
-    replace(second, to, true);
+    replace(second, next, true);
     leadInTurn(last, second);
     sendSnapshot(second, last);
+    join(second, release);
+    join(last, next);
 
-    replace(last, to, false);
-    join(last, from);
+    // a downgrade is possible only until the last server is upgraded
+    replace(first, release, false);
+    replace(second, release, true);
+    for (ServerProcess server : cluster.servers) {
+      replace(server, next, false);
+    }
+    sendSnapshot(first, last);
+    checks.awaitTimers(first);
+    checks.assertAll(members, clients.acknowledged());
   }
 
   /** Stops or kills a leader. The other build restores that server's snapshot, and replays the log after it. */
@@ -124,7 +126,7 @@ final class ServiceUpgrade implements AutoCloseable {
     assertTrue(cluster.ask(server, "/process").getInteger("received") > 0, "snapshots at " + cluster.nameOf(server));
   }
 
-  /** An empty server of the other build joins, leads, and is removed again. */
+  /** An empty server joins, leads, and is removed again. */
   private void join(ServerProcess leader, Build build) throws IOException {
     ServerProcess added = new ServerProcess("joined-" + ++joined, FreePorts.take(1).get(0), folder,
       List.of("-Xmx256m"));

@@ -36,8 +36,8 @@ import java.util.stream.Stream;
  */
 public final class MemberReport {
 
-  /** The format level of this release. A leader of 21e07575 takes a member with a lower level for an old server. */
-  public static final int FORMAT_LEVEL = 3;
+  /** The format level of this release, which reads the {@code FormatSwitch}. Release 21e07575 has level 3. */
+  public static final int FORMAT_LEVEL = 4;
 
   /** A report without any field. */
   public static final MemberReport NONE = read(new JsonObject());

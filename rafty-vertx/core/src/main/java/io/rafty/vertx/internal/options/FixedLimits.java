@@ -39,6 +39,15 @@ public final class FixedLimits {
   /** The field of {@code /status} that says what a node is doing while its start makes progress. */
   public static final String STARTING = "starting";
 
+  /** The code with which a command is refused while it is too new for the cluster. */
+  public static final String UNKNOWN_COMMAND = "UNKNOWN_COMMAND";
+
+  /** The start of a key that was computed from a scope and a caller's key. 64 hexadecimal digits follow. */
+  public static final String SCOPED_KEY = "scoped-";
+
+  /** The same for a key that was computed from the position of a command in its request. */
+  public static final String DERIVED_KEY = "derived-";
+
   /** The start of the message for a result that exceeds its limit. */
   public static final String RESULT_TOO_LARGE = "the command was applied, but its result is too large";
 
@@ -60,5 +69,23 @@ public final class FixedLimits {
       }
     }
     return !text.isEmpty() && text.length() <= MAX_KEY_CHARS;
+  }
+
+  /** Throws an {@link IllegalArgumentException} unless the text {@link #isKey}. */
+  public static void requireKey(String text) {
+    if (!isKey(text)) {
+      throw new IllegalArgumentException("an idempotency key must have 1 to " + MAX_KEY_CHARS
+        + " printable ASCII characters without spaces, not '" + text + "'");
+    }
+  }
+
+  /** The same for a key that a caller has chosen, which must not have the shape of a computed key. Returns the key. */
+  public static String requireCallerKey(String key) {
+    requireKey(key);
+    if ((key.startsWith(SCOPED_KEY) || key.startsWith(DERIVED_KEY)) && key.matches("[a-z]+-[0-9a-f]{64}")) {
+      throw new IllegalArgumentException("the idempotency key '" + key + "' has a shape that is reserved for the keys"
+        + " that servers compute: begin it with another word");
+    }
+    return key;
   }
 }

@@ -30,6 +30,7 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -404,10 +405,10 @@ public final class RaftCore {
     leadership.ifPresent(Leadership::appendNoOp);
   }
 
-  /** Appends an entry without a command that was just admitted, and returns its index. */
-  public long note(long now, Buffer data) {
+  /** Appends an entry of the node itself that was just admitted, and returns its index. */
+  public long note(long now, EntryType type, Buffer data) {
     replica.now(now);
-    return leader().appendNote(data);
+    return leader().appendNote(type, data);
   }
 
   /** The last entry of earlier terms, in the log of this leader. */

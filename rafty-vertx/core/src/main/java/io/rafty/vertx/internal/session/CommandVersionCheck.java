@@ -72,7 +72,7 @@ public final class CommandVersionCheck {
   public void onEntryWithoutCommand(LogEntry first) {
     openedTerm = first.term();
     openedIndex = first.index();
-    JsonObject entryData = read(first.data());
+    JsonObject entryData = read(FormatSwitch.noteIn(first).orElseThrow());
     keyScopes.onEntryWithoutCommand(first.index(), entryData);
     JsonArray byLeader = entryData.getValue(CHECKED) instanceof JsonArray names ? names : new JsonArray();
     machines.names().forEach(name -> machines.get(name).checked(byLeader.contains(name)));

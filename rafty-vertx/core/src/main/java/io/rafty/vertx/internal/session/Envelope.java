@@ -44,10 +44,11 @@ public final class Envelope implements EntryPayload {
 
   /**
    * Until the leader stamps an envelope with a key, its time says how the sender has chosen the key: see {@link
-   * KeyScopes}. A leader of release 21e07575 may answer a key without either mark as expired.
+   * KeyScopes}. A leader of release 21e07575 knows only the first two marks, and may answer other keys as expired.
    */
-  private static final long FINAL_KEY = 1;
+  private static final long KEY_BEFORE_SWITCH = 1;
   private static final long KEY_UNTIL_SCOPED = 2;
+  private static final long KEY_AFTER_SWITCH = 3;
 
   /**
    * The same for a numbered command whose order the leader must keep. The lowest 16 bits of the time then say how far
@@ -125,9 +126,13 @@ public final class Envelope implements EntryPayload {
       return new Envelope(KEYED, address, key, 1, 1, since, timeout, command);
     }
 
-    /** As {@link #keyed}, marked for the leader as a key that needs no scope, or has it already. */
-    public Envelope keyedFinally(SessionId key, long since, long timeout, Buffer command) {
-      return keyed(key, since, timeout, command).stamp(FINAL_KEY);
+    /**
+     * As {@link #keyed}, marked for the leader as a key that needs no scope, or has it already.
+     *
+     * @param isSwitched true if the sender has applied the {@link FormatSwitch}
+     */
+    public Envelope keyedFinally(SessionId key, boolean isSwitched, long since, long timeout, Buffer command) {
+      return keyed(key, since, timeout, command).stamp(isSwitched ? KEY_AFTER_SWITCH : KEY_BEFORE_SWITCH);
     }
 
     /** As {@link #keyed}, for the unscoped form of a key, which is valid only until the cluster scopes keys. */
@@ -231,6 +236,11 @@ public final class Envelope implements EntryPayload {
   /** True if the sender has chosen the unscoped key because it does not know that the cluster scopes keys. */
   public boolean isKeyedUntilScoped() {
     return kind == KEYED && time == KEY_UNTIL_SCOPED;
+  }
+
+  /** True if the sender has chosen the key without having applied the {@link FormatSwitch}. */
+  public boolean isKeyedBeforeSwitch() {
+    return kind == KEYED && time == KEY_BEFORE_SWITCH;
   }
 
   public SessionId session() {

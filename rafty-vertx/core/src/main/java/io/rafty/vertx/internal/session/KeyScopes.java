@@ -1,5 +1,6 @@
 package io.rafty.vertx.internal.session;
 
+import io.rafty.vertx.message.ScopedCommand;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.OptionalLong;
@@ -7,11 +8,12 @@ import java.util.function.Supplier;
 
 /**
  * Knows from which log entry on the cluster scopes the keys of users, and chooses the form of a key for each attempt.
- * Releases before 21e07575 have stored such keys without a scope, so the table may hold either form.
+ * A key has had up to three forms: without a scope until the announcement of scopes, with the user's subject as its
+ * scope until the {@link FormatSwitch}, and with today's scope.
  *
- * <p>Before that entry, all servers send the unscoped form. After it, no leader appends that form as a new key. A
- * server that has applied the entry therefore finds each unscoped key of a user in its own table, however far it lags.
- * None of this changes how an entry is applied.
+ * <p>Before each of these two entries, all servers send the earlier form. After it, no leader appends that form as a
+ * new key. A server that has applied the entry therefore finds each key of the earlier form in its own table, however
+ * far it lags. None of this changes how an entry is applied.
  */
 public final class KeyScopes {
 
@@ -60,24 +62,57 @@ public final class KeyScopes {
     from = notes.get(SnapshotAttributes.SCOPED_FROM);
   }
 
-  /** False if unscoped keys may be left that this server cannot see: a witness lacks the keys of services. */
-  public boolean canChoose() {
-    return !isWitness || from.orElse(0) == 0;
+  /** The forms of one key, from today's to the oldest. Forms that are equal need no choice. */
+  public record Forms(SessionId current, SessionId bySubject, SessionId unscoped) {
+
+    public static Forms of(SessionId only) {
+      return new Forms(only, only, only);
+    }
+
+    public static Forms of(ScopedCommand command) {
+      SessionId current = SessionId.ofKey(command.key());
+      return new Forms(current,
+        command.subjectKey().equals(command.key()) ? current : SessionId.ofKey(command.subjectKey()),
+        command.unscopedKey().equals(command.key()) ? current : SessionId.ofKey(command.unscopedKey()));
+    }
+
+    private boolean hasScope() {
+      return !unscoped.equals(current);
+    }
   }
 
-  /** Returns the envelope for the next attempt of a command whose key has these two forms. */
-  public Envelope envelope(Envelope.Writer writer, SessionId scoped, SessionId unscoped, long since, long timeout,
-                           Buffer command) {
-    if (from.isEmpty() || !canChoose()) {
-      return writer.keyedUntilScoped(unscoped, since, timeout, command);
+  /** False if an earlier form of the key may be left that this server cannot see: a witness lacks those of services. */
+  public boolean canChoose(Forms key) {
+    return !isWitness || ((!key.hasScope() || from.orElse(0) == 0)
+      && (key.bySubject.equals(key.current) || subjectScopesEnd() == 0));
+  }
+
+  /** The entry that has ended the scopes by subject; 0 if they still hold, or never have. */
+  private long subjectScopesEnd() {
+    long switchedAt = sessions.get().switchedAt();
+    return switchedAt == FOUNDING_INDEX ? 0 : switchedAt;
+  }
+
+  /** Returns the envelope for the next attempt of a command. */
+  public Envelope envelope(Envelope.Writer writer, Forms key, long since, long timeout, Buffer command) {
+    SessionTable table = sessions.get();
+    if (!key.hasScope()) {
+      return writer.keyedFinally(key.current, table.isSwitched(), since, timeout, command);
+    } else if (from.isEmpty() || !canChoose(key)) {
+      // a leader that knows better rejects this, so it is safe also if the witness has learned of an entry meanwhile
+      return writer.keyedUntilScoped(key.unscoped, since, timeout, command);
     }
+    SessionId newest = table.isSwitched() ? key.current : key.bySubject;
     // The floor is the only bound on the age of a key that never changes. It is below the entry for all earlier keys,
     // and also for later ones until the table has forgotten a session that was used after the entry.
-    long floor = sessions.get().floorOf(unscoped).orElse(Long.MAX_VALUE);
-    if (floor >= from.getAsLong() || sessions.get().floorOf(scoped).isPresent()) {
-      return writer.keyedFinally(scoped, since, timeout, command);
+    long subjectFloor = table.floorOf(key.bySubject).orElse(Long.MAX_VALUE);
+    long unscopedFloor = table.floorOf(key.unscoped).orElse(Long.MAX_VALUE);
+    // with the floor as its index, the command is not applied if an earlier form expires in the meantime
+    if (table.floorOf(newest).isEmpty() && subjectFloor < subjectScopesEnd()) {
+      return writer.keyedFinally(key.bySubject, true, Math.min(since, subjectFloor), timeout, command);
+    } else if (table.floorOf(newest).isEmpty() && unscopedFloor < from.getAsLong()) {
+      return writer.keyedFinally(key.unscoped, table.isSwitched(), Math.min(since, unscopedFloor), timeout, command);
     }
-    // with this index, the command is not applied if the key expires in the meantime
-    return writer.keyedFinally(unscoped, Math.min(since, floor), timeout, command);
+    return writer.keyedFinally(newest, table.isSwitched(), since, timeout, command);
   }
 }

@@ -1,7 +1,6 @@
 package io.rafty.vertx.internal.session;
 
 import io.rafty.vertx.internal.spi.WrongStateMachineKindException;
-import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -51,8 +50,7 @@ public final class KindMismatchDetector {
    * @throws WrongStateMachineKindException if the leader had another kind of state machine under such a name
    */
   public List<String> check(List<String> names, LogEntry first) {
-    JsonObject entryData = CommandVersionCheck.read(first.type() == EntryType.NO_OP
-      ? first.data() : Buffer.buffer());
+    JsonObject entryData = CommandVersionCheck.read(FormatSwitch.noteIn(first).orElseGet(Buffer::buffer));
     List<String> known = names.stream().filter(name -> lists(entryData, CommandVersionCheck.CHECKED, name))
       .toList();
     for (String name : known) {

@@ -224,12 +224,17 @@ public final class SessionMachine implements StateMachine {
   /** Applies the command of an entry. */
   public Future<Answer> apply(EncodedEntryRange run, long index) {
     settle();
-    commands++;
+    Buffer data = run.memory().buffer();
+    boolean isValid = head.of(run, index).valid();
     if (!skipped.isEmpty() && skipped.contains(index)) {
       passedOver.accept(index);
+    } else if (isValid && head.kind() == Envelope.PLAIN && head.machine(data).equals(FormatSwitch.MACHINE)) {
+      table.switchFormats(index);
+      commandCheck.onEntryWithoutCommand(run.entry(index));
+      return Future.succeededFuture(Answer.EMPTY);
     }
-    Buffer data = run.memory().buffer();
-    if (!head.of(run, index).valid()) {
+    commands++;
+    if (!isValid) {
       return Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED));
     }
     if (head.kind() == Envelope.PLAIN && head.machine(data).equals(MigratedCommand.MACHINE)) {

@@ -50,6 +50,7 @@ public final class SessionTable {
   private int keys;
   private boolean needsFormat3;
   private boolean keepsDigests;
+  private long switchedAt;
 
   SessionTable(Limits limits) {
     this.limits = limits;
@@ -76,6 +77,21 @@ public final class SessionTable {
 
   boolean needsFormat3() {
     return needsFormat3;
+  }
+
+  /** Called for the {@link FormatSwitch}. All later snapshots get format 4. */
+  void switchFormats(long index) {
+    switchedAt = isSwitched() ? switchedAt : index;
+  }
+
+  /** True if the {@link FormatSwitch} is applied, so that this server may use the formats of release 0.2.0. */
+  public boolean isSwitched() {
+    return switchedAt > 0;
+  }
+
+  /** The index of the {@link FormatSwitch}; 0 if it is not applied. */
+  long switchedAt() {
+    return switchedAt;
   }
 
   /** From now on, an evicted key leaves a digest. */

@@ -26,12 +26,15 @@ import java.util.Optional;
  * <p>Format 3 is written after {@link SessionTable#requireFormat3}. A byte of flags follows its number, and one of them
  * marks a snapshot that lacks the states on disk. Another says that the table keeps {@link KeyDigests}. The sessions
  * are then followed by the number of chunks, and each chunk has its bounds, the number of its digests, and the digests.
+ *
+ * <p>Format 4 is written after the {@link FormatSwitch}. It is format 3 with the index of that entry behind the flags.
  */
 final class TableSnapshot {
 
   private static final byte WHOLE = 1;
   private static final byte PARTIAL = 2;
-  private static final byte FORMAT = 3;
+  private static final byte WITH_FLAGS = 3;
+  private static final byte FORMAT = 4;
   private static final int PARTIAL_FLAG = 1;
   private static final int DIGESTS_FLAG = 2;
   private static final int KNOWN_FLAGS = PARTIAL_FLAG | DIGESTS_FLAG;
@@ -82,11 +85,11 @@ final class TableSnapshot {
     if (format < WHOLE || format > FORMAT) {
       throw new StreamCorruptedException("its sessions have the unknown format " + format);
     }
-    int flags = format == FORMAT ? in.readUnsignedByte() : 0;
+    int flags = format >= WITH_FLAGS ? in.readUnsignedByte() : 0;
     if ((flags & ~KNOWN_FLAGS) != 0) {
       throw new StreamCorruptedException("its sessions have the unknown flags " + flags);
     }
-    in.skipNBytes(HEAD - Integer.BYTES);
+    in.skipNBytes((format == FORMAT ? Long.BYTES : 0) + HEAD - Integer.BYTES);
     for (int sessions = in.readInt(); sessions > 0; sessions--) {
       in.skipNBytes(SESSION_HEAD - Integer.BYTES);
       for (int answers = in.readInt(); answers > 0; answers--) {
@@ -133,8 +136,12 @@ final class TableSnapshot {
       digests = chunks.iterator();
       digestChunks = table.keepsDigests() ? Optional.of(chunks.size()) : Optional.empty();
       int flags = (whole ? 0 : PARTIAL_FLAG) | (table.keepsDigests() ? DIGESTS_FLAG : 0);
-      piece = table.needsFormat3() ? Buffer.buffer().appendByte(FORMAT).appendByte((byte) flags)
-        : Buffer.buffer().appendByte(whole ? WHOLE : PARTIAL);
+      if (table.isSwitched()) {
+        piece = Buffer.buffer().appendByte(FORMAT).appendByte((byte) flags).appendLong(table.switchedAt());
+      } else {
+        piece = table.needsFormat3() ? Buffer.buffer().appendByte(WITH_FLAGS).appendByte((byte) flags)
+          : Buffer.buffer().appendByte(whole ? WHOLE : PARTIAL);
+      }
       piece.appendLong(table.time()).appendLong(table.forgotten());
     }
 
@@ -283,17 +290,19 @@ final class TableSnapshot {
         throw new IllegalStateException("the sessions of the snapshot have format " + format
           + ", but this version knows only 1 to " + FORMAT + ": start the server with the version that wrote them");
       }
-      int flags = format == FORMAT && has(2) ? held.getUnsignedByte(position + 1) : 0;
+      int flags = format >= WITH_FLAGS && has(2) ? held.getUnsignedByte(position + 1) : 0;
       if ((flags & ~KNOWN_FLAGS) != 0) {
         throw broken();
       }
       whole = format != PARTIAL && (flags & PARTIAL_FLAG) == 0;
-      int start = format == FORMAT ? 2 : 1;
-      if (!has(start + HEAD)) {
+      int start = format >= WITH_FLAGS ? 2 : 1;
+      if (!has(start + (format == FORMAT ? Long.BYTES : 0) + HEAD)) {
         return false;
       }
       position += start;
       if (format == FORMAT) {
+        table.switchFormats(number());
+      } else if (format == WITH_FLAGS) {
         table.requireFormat3();
       }
       awaitsDigestChunks = (flags & DIGESTS_FLAG) != 0;

@@ -81,7 +81,7 @@ class RaftCoreTest {
     inputs.put("a command", (core, now) -> core.propose(now, List.of(EntryPayload.of(Buffer.buffer("x")))));
     inputs.put("a removal", (core, now) -> core.receive(now, 1, Kind.CHANGE,
       MembershipChange.NONE.removing("c").toJson().toBuffer()));
-    inputs.put("a note", (core, now) -> core.note(now, Buffer.buffer("x")));
+    inputs.put("a note", (core, now) -> core.note(now, EntryType.NO_OP, Buffer.buffer("x")));
     inputs.put("a less busy server", (core, now) -> core.lessBusy(now, "nobody"));
     inputs.put("a server that is back", RaftCore::encouraged);
     inputs.put("other timeouts", (core, now) -> core.stretched(now, 1));

@@ -55,10 +55,31 @@ class SessionFormatTest {
       assertFalse(SessionMachine.canRestore(Buffer.buffer(), true));
       SessionTable.Limits limits = SessionTable.Limits.STANDARD;
       assertEquals(table, written(TableSnapshot.read(1, ChunkSource.of(table), limits).result().sessions()));
-      Future<TableSnapshot.Parts> newer = TableSnapshot.read(1, ChunkSource.of(table.copy().setByte(0, (byte) 4)),
+      Future<TableSnapshot.Parts> newer = TableSnapshot.read(1, ChunkSource.of(table.copy().setByte(0, (byte) 5)),
         limits);
-      assertTrue(newer.cause().getMessage().contains("format 4, but this version knows only 1 to 3"),
+      assertTrue(newer.cause().getMessage().contains("format 5, but this version knows only 1 to 4"),
         () -> newer.cause().getMessage());
+    }
+  }
+
+  @Test
+  void theFormatSwitchAndItsSnapshotsKeepTheirFormat() throws IOException {
+    SessionMachine machine = SessionMachine.of(StateMachines.of(ECHO));
+    try (Golden golden = Golden.open("sessions-4.txt")) {
+      machine.apply(7, golden.check("switch", FormatSwitch.command(Buffer.buffer("{\"checked\":[]}"))));
+      machine.apply(8, new Envelope.Writer().keyed(SessionId.ofKey("order"), 1, 600_000, Buffer.buffer("command"))
+        .stamp(1000).toBuffer());
+      golden.check("table without states on disk", written(machine.sessions(), false));
+      golden.check("table", written(machine.sessions()));
+      machine.apply(9, KeyDigests.turnOn().stamp(1001).toBuffer());
+      Buffer table = golden.check("table with digests", written(machine.sessions()));
+
+      SessionTable read = TableSnapshot.read(9, new Pieces(table, 1), SessionTable.Limits.STANDARD).result().sessions();
+      assertEquals(7, read.switchedAt());
+      assertEquals(table, written(read));
+      Buffer withState = table.copy().appendInt(0).appendString("state");
+      assertEquals("state", new String(new SnapshotStateFinder(new ByteArrayInputStream(withState.getBytes()))
+        .find(StateMachines.UNNAMED).orElseThrow().readAllBytes(), StandardCharsets.UTF_8));
     }
   }
 

@@ -7,7 +7,6 @@ import io.rafty.vertx.internal.node.NodeContext;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.session.Envelope;
 import io.rafty.vertx.internal.session.KeyScopes;
-import io.rafty.vertx.internal.session.SessionId;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.RequestVote;
@@ -43,6 +42,7 @@ final class KeyScopeUpgrade implements Plant {
     cluster = SimCluster.of(seed).plant(this).limits(options -> options.setSessionTimeout(sessionTimeout)
       .setWitness(options.getNodeId().equals("w"))
       .setSnapshots(new SnapshotOptions().setLogBytes(8_000)));
+    cluster.previousRelease().add(ids.toArray(String[]::new));
     cluster.start(ids.toArray(String[]::new)).run(5_000);
   }
 
@@ -59,19 +59,25 @@ final class KeyScopeUpgrade implements Plant {
   void upgrade(SimServer server) {
     server.kill();
     old.remove(server.id());
+    cluster.previousRelease().upgrade(server.id());
     server.start();
   }
 
   /** Sends a command of a user. */
   Future<Buffer> send(SimServer server, String user, String key, OptionalLong since, String command) {
-    return server.node().endpoint()
-      .request("", new ScopedCommand(key, user + "/" + key, since, true, Buffer.buffer(command)));
+    return server.node().endpoint().request("", scoped(user, key, since, command));
+  }
+
+  /** The user's subject differs from its scope, so the key has three forms. */
+  static ScopedCommand scoped(String user, String key, OptionalLong since, String command) {
+    return new ScopedCommand(user + "/" + key, "name-of-" + user + "/" + key, key, since, true, Buffer.buffer(command));
   }
 
   /** The message with which a server would forward a user's command now. */
   CommandRequest forwardedBy(SimServer server, String user, String key, OptionalLong since, String command) {
-    Envelope envelope = scopesOf(server).envelope(new Envelope.Writer(), SessionId.ofKey(user + "/" + key),
-      SessionId.ofKey(key), since.orElse(server.state().lastApplied()), sessionTimeout, Buffer.buffer(command));
+    ScopedCommand scoped = scoped(user, key, since, command);
+    Envelope envelope = scopesOf(server).envelope(new Envelope.Writer(), KeyScopes.Forms.of(scoped),
+      since.orElse(server.state().lastApplied()), sessionTimeout, scoped.command());
     return new CommandRequest(server.state().configuration().clusterId(), CommandRequest.Kind.COMMAND,
       envelope.toBuffer(), 1);
   }

@@ -9,7 +9,6 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.message.ScopedCommand;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
@@ -239,8 +238,7 @@ class KeyScopeUpgradeTest {
 
     cluster.await(leader.node().request("k", Buffer.buffer("pay")));
     for (String user : List.of("ann", "bob", "ann")) {
-      cluster.await(leader.node().endpoint()
-        .request("", new ScopedCommand("k", user + "/k", NO_INDEX, true, Buffer.buffer("pay"))));
+      cluster.await(leader.node().endpoint().request("", KeyScopeUpgrade.scoped(user, "k", NO_INDEX, "pay")));
     }
 
     assertEquals(List.of("pay", "pay", "pay"), cluster.journal(leader.id()));

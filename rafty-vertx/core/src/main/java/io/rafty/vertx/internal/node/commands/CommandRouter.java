@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -339,9 +340,9 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     batch.postponeWhile(starting);
   }
 
-  /** Sets the check with which this leader rejects a command that {@link Envelope#isKeyedUntilScoped}. */
-  public void checkUnscopedKeysWith(Runnable check) {
-    batch.checkUnscopedKeysWith(check);
+  /** Sets the check with which this leader rejects a key whose form is outdated. */
+  public void checkKeyFormsWith(Consumer<Envelope> check) {
+    batch.checkKeyFormsWith(check);
   }
 
   /** Carries out a request other than a command, here or on the leader. {@code handler} also receives rejections. */

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * The commands that a leader appends to its log in one turn. Whether a command is admitted depends on the commands that
@@ -34,7 +35,7 @@ public final class LeaderAppendBatch {
   private final StateQuota quota;
   private final CommandSequencer sequencer;
   private BooleanSupplier postponed = () -> false;
-  private Runnable unscopedKeyCheck = () -> { };
+  private Consumer<Envelope> keyFormCheck = _ -> { };
   private List<Envelope> admitted = List.of();
   /**
    * The rejections, which are delivered only after the batch has ended, because a caller may react to a rejection at
@@ -63,8 +64,8 @@ public final class LeaderAppendBatch {
     postponed = starting;
   }
 
-  void checkUnscopedKeysWith(Runnable check) {
-    unscopedKeyCheck = check;
+  void checkKeyFormsWith(Consumer<Envelope> check) {
+    keyFormCheck = check;
   }
 
   /** Begins a batch whose entries get that cluster time. */
@@ -150,8 +151,8 @@ public final class LeaderAppendBatch {
       throw new RejectedException(Reason.NO_LEADER, "the leader is still asking the members for their versions: retry"
         + " a little later");
     }
-    if (envelope.isKeyedUntilScoped()) {
-      unscopedKeyCheck.run();
+    if (envelope.isKeyed()) {
+      keyFormCheck.accept(envelope);
     }
     Optional<Answer> refusal = machine.commandCheck().refusal(envelope);
     if (refusal.isPresent() && core.appliedState().failedAt() > 0) {

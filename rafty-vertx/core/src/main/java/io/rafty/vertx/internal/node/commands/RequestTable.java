@@ -90,17 +90,17 @@ public final class RequestTable {
    * @param number 0 to use the command's place in the table, so that many commands can share this object
    * @param own    true if the command is first made here; false if the caller has named the index applied before it
    * @param ordered true if the leader must keep the order of the numbers
-   * @param unscoped the other form of a key that has a scope: see {@link KeyScopes}
+   * @param forms all forms of a key that may have several: see {@link KeyScopes}
    */
   private record Identity(SessionId session, long number, long lowest, boolean keyed, boolean own, boolean ordered,
-                          Optional<SessionId> unscoped) {
+                          Optional<KeyScopes.Forms> forms) {
 
     Identity(SessionId session, long number, long lowest, boolean keyed, boolean own) {
       this(session, number, lowest, keyed, own, false, Optional.empty());
     }
 
     Identity inOrder() {
-      return new Identity(session, number, lowest, keyed, own, true, unscoped);
+      return new Identity(session, number, lowest, keyed, own, true, forms);
     }
   }
 
@@ -253,14 +253,14 @@ public final class RequestTable {
     return known.ordered() ? envelope.ordered(number > known.lowest() ? number - 1 : 0, true) : envelope;
   }
 
-  /** A command whose idempotency key has a scope. */
+  /** A command whose idempotency key may have a scope. */
   public void request(long now, long deadline, ScopedCommand command, Completable<Buffer> caller) {
-    if (!keyScopes().canChoose()) {
+    KeyScopes.Forms forms = KeyScopes.Forms.of(command);
+    if (!keyScopes().canChoose(forms)) {
       throw new RejectedException(Reason.NOT_CONFIRMED, "server '" + options.getNodeId() + "' is a witness, and does"
         + " not know the idempotency keys of users: ask another server");
     }
-    Identity identity = new Identity(SessionId.ofKey(command.scopedKey()), 1, 1, true, command.since().isEmpty(),
-      false, Optional.of(SessionId.ofKey(command.key())));
+    Identity identity = new Identity(forms.current(), 1, 1, true, command.since().isEmpty(), false, Optional.of(forms));
     make(now, deadline, Kind.COMMAND, command.command(), Optional.of(identity), command.waits(),
       command.since().orElse(performer.lastApplied()), caller);
   }
@@ -795,8 +795,8 @@ public final class RequestTable {
       }
       Identity known = identity.get();
       if (known.keyed()) {
-        return known.unscoped().isEmpty() ? writer.keyedFinally(known.session(), since, sessionTimeout, body)
-          : keyScopes().envelope(writer, known.session(), known.unscoped().get(), since, sessionTimeout, body);
+        return keyScopes().envelope(writer, known.forms().orElseGet(() -> KeyScopes.Forms.of(known.session())), since,
+          sessionTimeout, body);
       }
       if (!known.own()) {
         return ofClient(known, since, body);

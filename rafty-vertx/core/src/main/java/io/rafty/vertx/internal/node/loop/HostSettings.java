@@ -19,8 +19,8 @@ import java.util.function.Supplier;
  * @param idleLeaders for a node without peers, which waits for an existing cluster to contact it before it bootstraps
  *   its own. The supplier returns true while that wait must go on, because an idle leader sends heartbeats less often.
  *   The supplier is called on the node's thread. Without a supplier, the node may bootstrap at once
- * @param quiet true if the owner reports on the cluster, so that the node logs only failures, and problems with disks
- *   and keys
+ * @param isManaged true if the owner bootstraps the cluster and reports on it, so that the node logs only failures, and
+ *   problems with disks and keys
  * @param memory the node's part of the memory that it shares with other groups
  * @param folder the folder with the node's log and snapshots; empty if they cannot be quarantined
  * @param registeredClusters supplies the ids of the clusters that are registered under this group's name. It is called
@@ -29,10 +29,12 @@ import java.util.function.Supplier;
  * @param loneObjection supplies the reason why a new node that knows no other server must not bootstrap a cluster, or
  *   an empty text. It is called on the node's thread
  */
-public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean quiet,
+public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean isManaged,
                                     SharedHeapBudgets.Parts memory, Optional<DataFolderRepairOperations> folder,
                                     Supplier<List<String>> registeredClusters, Set<String> advised,
                                     Supplier<String> loneObjection) {
+
+  private static final long MANAGED_SWITCH_DELAY_MILLIS = 60_000;
 
   /** The settings for the only node of a server. */
   public static HostSettings standalone() {
@@ -51,31 +53,41 @@ public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> 
       Optional.empty(), List::of, new HashSet<>(), () -> "");
   }
 
+  /**
+   * How long a node runs before it may turn on new formats. A managed cluster begins with one member, even if the other
+   * nodes run the previous release, so those must get the time to join.
+   */
+  long formatSwitchDelay() {
+    return isManaged ? MANAGED_SWITCH_DELAY_MILLIS : 0;
+  }
+
   /** A copy for a group that shares its memory with other groups. */
   public HostSettings withSharedMemory(SharedHeapBudgets.Parts parts) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, parts, folder, registeredClusters, advised, loneObjection);
+    return new HostSettings(busyLeaders, idleLeaders, isManaged, parts, folder, registeredClusters, advised,
+      loneObjection);
   }
 
   /** A copy for a node whose log and snapshots are in this folder. */
   public HostSettings in(DataFolderRepairOperations own) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, Optional.of(own), registeredClusters, advised,
+    return new HostSettings(busyLeaders, idleLeaders, isManaged, memory, Optional.of(own), registeredClusters, advised,
       loneObjection);
   }
 
   /** A copy for a group whose server has a registry. */
   public HostSettings withRegistry(Supplier<List<String>> clusters) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, clusters, advised, loneObjection);
+    return new HostSettings(busyLeaders, idleLeaders, isManaged, memory, folder, clusters, advised, loneObjection);
   }
 
   /** A copy for a group that does not repeat the warnings of the other groups. The set must be thread-safe. */
   public HostSettings withAdvised(Set<String> ofServer) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, registeredClusters, ofServer,
+    return new HostSettings(busyLeaders, idleLeaders, isManaged, memory, folder, registeredClusters, ofServer,
       loneObjection);
   }
 
   /** A copy for a node that bootstraps alone only while the objection is empty. */
   public HostSettings withLoneObjection(Supplier<String> objection) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, registeredClusters, advised, objection);
+    return new HostSettings(busyLeaders, idleLeaders, isManaged, memory, folder, registeredClusters, advised,
+      objection);
   }
 
   /**
@@ -83,8 +95,7 @@ public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> 
    * know the node, so the node need not listen for such a cluster, and may bootstrap alone at any address.
    */
   HostSettings reaching(PeersProvider peers) {
-    return peers instanceof InProcessPeers
-      ? new HostSettings(busyLeaders, Optional.empty(), quiet, memory, folder, registeredClusters, advised, () -> "")
-      : this;
+    return !(peers instanceof InProcessPeers) ? this : new HostSettings(busyLeaders, Optional.empty(), isManaged,
+      memory, folder, registeredClusters, advised, () -> "");
   }
 }

@@ -132,7 +132,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     this.provider = peers;
     this.hosting = hosting.reaching(peers);
     this.started = env.promise();
-    this.lines = new LogLines(env, id, group(), hosting.quiet(), hosting.advised());
+    this.lines = new LogLines(env, id, group(), hosting.isManaged(), hosting.advised());
     this.life = new StateMachineLifecycle(machines, options, env, lines);
     this.context = new NodeContext(env, options, log, snapshots, life.sessions(), lines, this::fail);
     context.replace(ContractCheckingLog.of(context, log), MonitoredSnapshotStore.of(context, snapshots));

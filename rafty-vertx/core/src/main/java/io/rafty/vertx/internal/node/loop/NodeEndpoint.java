@@ -128,7 +128,8 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, NodeReporter reporter
   public Future<Buffer> request(String machine, ScopedCommand command) {
     return inbox.requestWithCopy(RequestKind.COMMAND, machine, command.command(),
       own -> (loop, now, deadline, caller) -> loop.commands().admit(machine, own).request(now, deadline,
-        new ScopedCommand(command.key(), command.scopedKey(), command.since(), command.waits(), own), caller));
+        new ScopedCommand(command.key(), command.subjectKey(), command.unscopedKey(), command.since(), command.waits(),
+          own), caller));
   }
 
   @Override

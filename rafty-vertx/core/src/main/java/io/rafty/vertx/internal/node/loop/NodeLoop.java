@@ -5,6 +5,7 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.internal.health.MemberReport;
 import io.rafty.vertx.internal.health.MemberReportBuilder;
 import io.rafty.vertx.internal.health.conditions.HealthConditions;
 import io.rafty.vertx.internal.health.conditions.LeaderFitness;
@@ -35,7 +36,9 @@ import io.rafty.vertx.internal.node.repair.OutvotedStatePersister;
 import io.rafty.vertx.internal.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.protocol.raft.DerivedProtocolTimeout;
+import io.rafty.vertx.internal.protocol.raft.FoundingFormat;
 import io.rafty.vertx.internal.protocol.raft.Ready;
+import io.rafty.vertx.internal.session.FormatSwitch;
 import io.rafty.vertx.internal.session.KeyScopes;
 import io.rafty.vertx.internal.util.ExceptionSafeCalls;
 import io.rafty.vertx.internal.util.Failures;
@@ -49,6 +52,7 @@ import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -109,8 +113,9 @@ final class NodeLoop {
     });
     this.marks = new AppliedIndexPersister(context, core, beginning.appliedMark());
     context.machine().started();
-    core.appliedState().openWith(
-      KeyScopes.opening(context.machine().commandCheck().firstEntryData(), core.lastIndex()));
+    Buffer opening = KeyScopes.opening(context.machine().commandCheck().firstEntryData(), core.lastIndex());
+    core.appliedState().openWith(opening);
+    core.appliedState().foundWith(new FoundingFormat(MemberReport.FORMAT_LEVEL, FormatSwitch.command(opening)));
     SortedMap<String, ParticipatingStateMachine> services = ParticipatingStateMachine.among(context.machines());
     ApplyStopwatch stopwatch = new ApplyStopwatch(env, context.options(), services.isEmpty(), context.lines()::advise);
     this.limits = limits;
@@ -129,8 +134,8 @@ final class NodeLoop {
       : services.sequencedValues().getFirst().join(new MachineHost(context, core, commands, quota, heap,
         announcer.conditions(), instrumentation, inspection), services);
     commands.transactions().reportTo(machines::beforeBatch, machines::handlerFailed);
-    this.applier =
-      new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection, quota, machines);
+    this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection, quota,
+      machines, hosting.formatSwitchDelay());
     this.farewell = new Farewell(context, core, commands);
     NodeLoopParticipant store = this::store;
     // after the events, which update the conditions

@@ -51,9 +51,10 @@ record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, 
   }
 
   private Future<Buffer> keyed(String key, Buffer command, Function<Buffer, NodeThreadInbox.Work> work) {
-    if (!FixedLimits.isKey(key)) {
-      return Future.failedFuture(new IllegalArgumentException("an idempotency key must have 1 to "
-        + FixedLimits.MAX_KEY_CHARS + " printable ASCII characters without spaces, not '" + key + "'"));
+    try {
+      FixedLimits.requireCallerKey(key);
+    } catch (IllegalArgumentException e) {
+      return Future.failedFuture(e);
     }
     return inbox.requestWithCopy(RequestKind.COMMAND, name, command, work);
   }

@@ -19,6 +19,7 @@ import io.rafty.vertx.internal.node.snapshots.SnapshotPolicy.Veto;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.protocol.raft.Ready;
 import io.rafty.vertx.internal.session.Answer;
+import io.rafty.vertx.internal.session.Envelope;
 import io.rafty.vertx.internal.session.SessionMachine;
 import io.rafty.vertx.internal.session.StateMachineApplyBatch;
 import io.rafty.vertx.internal.storage.entries.EncodedEntryList;
@@ -69,6 +70,7 @@ public final class Applier implements NodeLoopParticipant {
   private final StateMachineUpgradeDetector survey;
   private final KeyScopeSwitch keyScopes;
   private final KeyDigestSwitch keyDigests;
+  private final FormatSwitchWriter formats;
   private final CatchUpNotifier catchUp;
   private final StateQuota quota;
   private final StateMachineParticipant participant;
@@ -91,7 +93,7 @@ public final class Applier implements NodeLoopParticipant {
 
   public Applier(NodeContext context, RaftCore core, ApplyStopwatch stopwatch, CommandRouter commands, Reads reads,
                  SnapshotCoordinator snapshots, NodeEventPublisher events, Inspection inspection, StateQuota quota,
-                 StateMachineParticipant participant) {
+                 StateMachineParticipant participant, long formatSwitchDelay) {
     this.context = context;
     this.core = core;
     this.localResults = new ForwardedResultCache(context, core, commands, inspection);
@@ -111,6 +113,7 @@ public final class Applier implements NodeLoopParticipant {
     this.survey = new StateMachineUpgradeDetector(context, core, participant, inspection);
     this.keyScopes = new KeyScopeSwitch(context, core, inspection);
     this.keyDigests = new KeyDigestSwitch(context, core, commands, inspection);
+    this.formats = new FormatSwitchWriter(context, core, inspection, formatSwitchDelay);
     this.feed = new WaitingEventReaders(context, core, commands, reads);
     this.quota = quota;
     this.participant = participant;
@@ -118,7 +121,7 @@ public final class Applier implements NodeLoopParticipant {
     this.applyOne = context.machine()::apply;
     this.batchEnds = (run, index) -> failedMachine.parts(index) || digests.dueBefore(run, index);
     commands.postponeWhile(survey::isStarting);
-    commands.checkUnscopedKeysWith(keyScopes::requireUnscoped);
+    commands.checkKeyFormsWith(this::checkKeyForm);
     context.machine().onPassedOver(core.appliedState().skipped()::passedOver);
   }
 
@@ -154,8 +157,21 @@ public final class Applier implements NodeLoopParticipant {
   @Override
   public long deadline() {
     // with the participant's deadline, since a turn that only handles entries does not ask the participant
-    return Math.min(Math.min(Math.min(check.deadline(), feed.deadline()), keyDigests.deadline()),
-      Math.min(Math.min(alarms.deadline(), keyScopes.deadline()), Math.min(survey.deadline(), participant.deadline())));
+    return Math.min(Math.min(Math.min(check.deadline(), feed.deadline()), switchesDeadline()),
+      Math.min(alarms.deadline(), Math.min(survey.deadline(), participant.deadline())));
+  }
+
+  private long switchesDeadline() {
+    return Math.min(Math.min(keyScopes.deadline(), keyDigests.deadline()), formats.deadline());
+  }
+
+  /** Rejects a key whose form the sender has chosen without knowing an entry that is in the log by now. */
+  private void checkKeyForm(Envelope command) {
+    if (command.isKeyedUntilScoped()) {
+      keyScopes.requireUnscoped();
+    } else if (command.isKeyedBeforeSwitch()) {
+      formats.requireNoSwitch();
+    }
   }
 
   @Override
@@ -165,6 +181,7 @@ public final class Applier implements NodeLoopParticipant {
     survey.tick(now);
     keyScopes.tick(now);
     keyDigests.tick(now);
+    formats.tick(now);
     if (!busy) {
       quota.count();
       participant.tickBetweenCommands(now);
@@ -485,8 +502,8 @@ public final class Applier implements NodeLoopParticipant {
     failIfOutdated();
     alarms.look();
     survey.look();
-    long keysDue = Math.min(keyScopes.deadline(), keyDigests.deadline());
-    if (keysDue != Long.MAX_VALUE && keysDue <= context.now()) {
+    long switchesDue = switchesDeadline();
+    if (switchesDue != Long.MAX_VALUE && switchesDue <= context.now()) {
       context.wake();
     }
     stateChanged();

@@ -8,6 +8,7 @@ import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.session.Envelope;
 import io.rafty.vertx.internal.session.KeyScopes;
 import io.rafty.vertx.internal.util.ExceptionSafeCalls;
+import io.rafty.vertx.spi.EntryType;
 import java.util.OptionalLong;
 
 /**
@@ -67,7 +68,7 @@ final class KeyScopeSwitch {
     }
     survey.beginAttempt(now);
     if (ExceptionSafeCalls.run(core::admit).isEmpty()) {
-      announcedAt = core.note(context.now(),
+      announcedAt = core.note(context.now(), EntryType.NO_OP,
         KeyScopes.announcement(context.machine().commandCheck().firstEntryData(), from().orElse(core.lastIndex() + 1)));
       announcedTerm = core.term();
       mustRepeat = false;

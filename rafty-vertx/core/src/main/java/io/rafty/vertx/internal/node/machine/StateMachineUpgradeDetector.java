@@ -7,6 +7,7 @@ import io.rafty.vertx.internal.node.machine.UpgradeSurvey.Response;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.session.Machines;
 import io.rafty.vertx.internal.util.ExceptionSafeCalls;
+import io.rafty.vertx.spi.EntryType;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -116,7 +117,8 @@ final class StateMachineUpgradeDetector {
     decision.get().versions().forEach(reached::put);
     JsonObject records = decision.get().records();
     if (!reached.isEmpty() || !records.isEmpty()) {
-      notedAt = core.note(context.now(), context.machine().commandCheck().upgradeData(reached, records));
+      notedAt = core.note(context.now(), EntryType.NO_OP,
+        context.machine().commandCheck().upgradeData(reached, records));
     }
   }
 

@@ -14,9 +14,9 @@ import io.rafty.vertx.internal.options.Addresses;
 import io.rafty.vertx.internal.protocol.RaftCore;
 import io.rafty.vertx.internal.protocol.members.MemberManager;
 import io.rafty.vertx.internal.protocol.raft.Beat;
+import io.rafty.vertx.internal.session.FormatSwitch;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
-import io.rafty.vertx.spi.EntryType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -167,7 +167,7 @@ final class RivalClusterDetector {
     } else if (conditions.all().stream().anyMatch(HealthConditionKind.FOUNDED_SECOND_CLUSTER::is)
       && core.snapshots().baseIndex() == 0 && last <= MAX_UNUSED_LOG_ENTRIES) {
       context.ask(() -> context.log().read(1, MAX_UNUSED_LOG_ENTRIES, options.getMaxBytesPerAppend()), entries -> {
-        if (entries.size() == last && entries.stream().noneMatch(entry -> entry.type() == EntryType.COMMAND)) {
+        if (entries.size() == last && entries.stream().noneMatch(FormatSwitch::isOtherCommand)) {
           join.accept(new SecondClusterException(theirs, request.address(), false));
         }
       }, unreadable -> { });

@@ -6,6 +6,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.internal.options.Addresses;
+import io.rafty.vertx.internal.protocol.raft.FoundingFormat;
 import io.rafty.vertx.internal.protocol.raft.Quorum;
 import io.rafty.vertx.internal.protocol.raft.Replica;
 import io.rafty.vertx.internal.util.Invariant;
@@ -82,9 +83,20 @@ final class Founding {
 
   /** What this fresh server tells a founder, if anything: itself as a member, and as a voter only if it vouches. */
   Configuration offer() {
-    Member self = self();
-    return known.isEmpty() && self.zone().isEmpty() && !self.readReplica() ? Configuration.NONE
+    Member self = format().map(format -> format.offer(self())).orElseGet(this::self);
+    return known.isEmpty() && self.zone().isEmpty() && !self.readReplica() && format().isEmpty() ? Configuration.NONE
       : new Configuration(Configuration.NO_CLUSTER, List.of(known.isEmpty() ? self.as(MemberRole.LEARNER) : self));
+  }
+
+  private Optional<FoundingFormat> format() {
+    return replica.applied().foundingFormat();
+  }
+
+  /** Draws the id of a cluster. {@code others} has the offer of each other founder, if it has made one. */
+  private String newClusterId(List<Optional<Member>> others) {
+    return replica.randomId() + format()
+      .filter(format -> others.stream().allMatch(offer -> offer.filter(format::isOfferedBy).isPresent()))
+      .map(FoundingFormat::idSuffix).orElse("");
   }
 
   /**
@@ -108,7 +120,7 @@ final class Founding {
       return NO_VOTER;
     }
     if (objection.isEmpty()) {
-      begin(new Configuration(replica.randomId(), List.of(self())));
+      begin(new Configuration(newClusterId(List.of()), List.of(self())));
     }
     return objection;
   }
@@ -235,7 +247,9 @@ final class Founding {
     if (members.values().stream().allMatch(Member::readReplica)) {
       return NO_VOTER;
     }
-    begin(new Configuration(replica.randomId(), new ArrayList<>(members.values())));
+    String clusterId = newClusterId(Stream.concat(answers.values().stream().map(Founding::offered),
+      absent.stream().map(_ -> Optional.<Member>empty())).toList());
+    begin(new Configuration(clusterId, new ArrayList<>(members.values())));
     return "";
   }
 

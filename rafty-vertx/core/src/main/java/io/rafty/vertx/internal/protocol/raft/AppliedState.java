@@ -54,6 +54,7 @@ public final class AppliedState {
   private String trouble = "";
   private Cure cure = Cure.REPAIR;
   private Buffer opening = Buffer.buffer();
+  private Optional<FoundingFormat> foundingFormat = Optional.empty();
   /** For each member whose state was compared, whether it differs from the majority's. */
   private Map<String, Boolean> diverged = Collections.emptyMap();
   private boolean awaitsChoice;
@@ -120,6 +121,15 @@ public final class AppliedState {
   /** Sets the data of the entry with which this server begins a term: what the state machines tell their peers. */
   public void openWith(Buffer data) {
     opening = data;
+  }
+
+  /** Sets how this server opens the first term of a cluster whose founders all have its formats. */
+  public void foundWith(FoundingFormat format) {
+    foundingFormat = Optional.of(format);
+  }
+
+  public Optional<FoundingFormat> foundingFormat() {
+    return foundingFormat;
   }
 
   /** Before the first input: this server knows from its previous life that the entry is committed. */

@@ -50,17 +50,19 @@ public final class Leadership {
     this.health = new FollowerHealth(replica, followers, quiescence);
     this.preference = new LeaderPreference(replica, this, health);
     followConfiguration();
-    appendNoOp();
+    replica.applied().foundingFormat()
+      .filter(format -> replica.log().lastIndex() == 1 && replica.clusterId().endsWith(format.idSuffix()))
+      .ifPresentOrElse(format -> appendNote(EntryType.COMMAND, format.command()), this::appendNoOp);
   }
 
   /** Appends an entry without a command, and returns its index. */
   public long appendNoOp() {
-    return appendNote(replica.applied().opening());
+    return appendNote(EntryType.NO_OP, replica.applied().opening());
   }
 
-  /** The same with other data than that with which this server opens its terms. */
-  public long appendNote(Buffer data) {
-    return append(EntryType.NO_OP, data);
+  /** Appends an entry of the node itself, for which no caller waits. */
+  public long appendNote(EntryType type, Buffer data) {
+    return append(type, data);
   }
 
   /** The entry with which this leader has opened its term. */

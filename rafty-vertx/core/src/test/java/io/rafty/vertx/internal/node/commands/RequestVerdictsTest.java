@@ -383,8 +383,8 @@ class RequestVerdictsTest {
     assertEquals(new Envelope.Writer().numbered(SessionId.ofClient("client"), 9, 5, 3, options.getSessionTimeout(),
       BODY).toBuffer(), lastSent().toBuffer());
     ofClient(0, 0);
-    assertEquals(new Envelope.Writer().keyedFinally(SessionId.ofKey("client"), 3, options.getSessionTimeout(), BODY)
-      .toBuffer(), lastSent().toBuffer());
+    assertEquals(new Envelope.Writer().keyedFinally(SessionId.ofKey("client"), false, 3, options.getSessionTimeout(),
+      BODY).toBuffer(), lastSent().toBuffer());
   }
 
   @Test
