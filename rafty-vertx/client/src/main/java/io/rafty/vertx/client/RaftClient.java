@@ -33,8 +33,9 @@ import java.util.function.Supplier;
  * <p><b>A client uses one cluster only</b>: that of the first server that answers, or {@link
  * RaftClientOptions#getClusterId()}. It sends no commands or queries to servers of another cluster.
  *
- * <p><b>Threading.</b> A client runs on the Vert.x context on which it was created; create one client, and keep it for
- * as long as the application runs. Its methods may be called from any thread. Futures complete on the caller's context
+ * <p><b>Threading.</b> A client runs on the Vert.x context on which it was created. If that is in a request, it runs on
+ * the context of that request's verticle, and keeps nothing of the request. Create one client, and keep it for as long
+ * as the application runs. Its methods may be called from any thread. Futures complete on the caller's context
  * if there is one, otherwise on the client's. Requests are never queued: beyond {@link
  * RaftClientOptions#getMaxConcurrentRequests()} they are rejected at once, as {@link Reason#OVERLOADED}.
  *
@@ -83,7 +84,7 @@ public final class RaftClient {
    */
   public static RaftClient create(Vertx vertx, RaftClientOptions options) {
     RaftClientOptions checked = new RaftClientOptions(options).validate();
-    return create(Env.of(vertx), checked, new HttpTransport(vertx, checked));
+    return Env.outsideRequest(() -> create(Env.of(vertx), checked, new HttpTransport(vertx, checked)));
   }
 
   static RaftClient create(Env env, RaftClientOptions options, Transport transport) {

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.internal.transport.exchange.RaftCall;
 import io.rafty.vertx.internal.transport.link.Link;
 import io.rafty.vertx.internal.transport.link.PeerLimits;
@@ -98,7 +99,8 @@ public final class HttpPeers implements PeersProvider {
    *     Security)}
    */
   public static HttpPeers create(Vertx vertx, RaftOptions options, HttpClientOptions clientOptions) {
-    return new HttpPeers(vertx, options, clientOptions, Security.open(vertx, options.getSecurity()));
+    return Env.outsideRequest(
+      () -> new HttpPeers(vertx, options, clientOptions, Security.open(vertx, options.getSecurity())));
   }
 
   /**
@@ -108,7 +110,8 @@ public final class HttpPeers implements PeersProvider {
    * @param security loaded with those options
    */
   public static HttpPeers create(Vertx vertx, RaftOptions options, Security security) {
-    return new HttpPeers(vertx, options, new HttpClientOptions().setSsl(security.options().isTls()), security);
+    return Env.outsideRequest(
+      () -> new HttpPeers(vertx, options, new HttpClientOptions().setSsl(security.options().isTls()), security));
   }
 
   /** The addresses in {@link RaftOptions#getPeers()}. */
@@ -124,7 +127,7 @@ public final class HttpPeers implements PeersProvider {
 
   @Override
   public Peer connect(String address) {
-    Link link = link(vertx.getOrCreateContext(), address, WireLimits.of(options));
+    Link link = link(Env.withoutRequest(vertx.getOrCreateContext()), address, WireLimits.of(options));
     return new HttpPeer(link, Frames.NO_GROUP, link::close);
   }
 

@@ -50,7 +50,7 @@ public final class ClusterManagerMeters implements AutoCloseable {
    * @throws IllegalArgumentException if the instance is not clustered by a {@link RaftClusterManager}
    */
   public static ClusterManagerMeters create(Vertx vertx, MeterRegistry registry) {
-    ClusterManagerMeters made = new ClusterManagerMeters(vertx, registry);
+    ClusterManagerMeters made = Env.outsideRequest(() -> new ClusterManagerMeters(vertx, registry));
     // The timer ends with its context, and the gauges would show their last values for ever.
     Env.of(vertx).whenOver(made::close);
     return made;

@@ -58,7 +58,7 @@ final class ClusterPoller {
 
   ClusterPoller(Vertx vertx, RaftNode node, PageLinks links, long interval) {
     this.vertx = vertx;
-    this.context = vertx.getOrCreateContext();
+    this.context = Env.withoutRequest(vertx.getOrCreateContext());
     this.env = Env.of(vertx);
     this.node = node;
     this.links = links;

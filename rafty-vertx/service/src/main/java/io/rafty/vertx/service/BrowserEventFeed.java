@@ -6,6 +6,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.internal.node.BulkWork;
+import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.internal.node.HttpWork;
 import io.rafty.vertx.internal.spi.UnreadableEventException;
 import io.rafty.vertx.internal.transport.exchange.RecentEvents;
@@ -96,7 +97,7 @@ final class BrowserEventFeed {
 
   /** Calls the waiter once, on any thread, as soon as the event after the given number is available. */
   void await(Context context, long after, Handler<AsyncResult<SharedMessage>> waiter) {
-    PageRead created = new PageRead(context, after);
+    PageRead created = new PageRead(Env.withoutRequest(context), after);
     PageRead joined = reads.compute(after, (same, open) -> {
       PageRead read = open == null ? created : open;
       read.waiters.add(waiter);
@@ -167,8 +168,8 @@ final class BrowserEventFeed {
   }
 
   /**
-   * Reads the page of events that follows an event number. Runs on the context of the first browser that needs the
-   * page.
+   * Reads the page of events that follows an event number. Runs in the verticle of the first browser that needs the
+   * page, but outside its request, because other browsers get the same events.
    */
   private final class PageRead {
 
@@ -194,8 +195,8 @@ final class BrowserEventFeed {
     }
 
     private void read() {
-      ReadStream<NumberedChange<Buffer>> changes = machine.changes(after,
-        Codec.of(Function.identity(), BrowserEventFeed.this::shown));
+      ReadStream<NumberedChange<Buffer>> changes = Env.outsideRequest(() -> machine.changes(after,
+        Codec.of(Function.identity(), BrowserEventFeed.this::shown)));
       // with a finite demand, the stream reads one page at a time
       changes.pause().exceptionHandler(this::fail).endHandler(undeployed ->
         fail(new RejectedException(RejectedException.Reason.STOPPED, "the verticle that has read the changes is"

@@ -30,10 +30,11 @@ import java.util.function.Supplier;
  * decided without a majority, each lock has a fencing token, and its holder is notified when the lock is lost. There
  * are also semaphores, elections, periodic jobs, maps that can be watched, and a service registry.
  *
- * <p>Create one on each server except witnesses, for a node whose state machine is a {@link SharedStateMachine}; the
+ * <p>Create one on each server except witnesses, for a node that has a {@link SharedStateMachine}; the
  * best place is next to the node, in {@link io.rafty.vertx.RaftVerticle#routes}.
  *
- * <p><b>Threading.</b> A {@code RaftSharedData} runs on the Vert.x context on which it was created. Its methods may be
+ * <p><b>Threading.</b> A {@code RaftSharedData} runs on the Vert.x context on which it was created. If that is in a
+ * request, it runs on the context of that request's verticle, and keeps nothing of the request. Its methods may be
  * called from any thread. Futures complete on the caller's context if there is one, otherwise on that of the {@code
  * RaftSharedData}.
  *

@@ -4,6 +4,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.internal.memory.HeapMeter;
 import io.rafty.vertx.internal.memory.HeapUsage;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -19,9 +20,30 @@ import java.util.random.RandomGenerator;
  */
 public interface Env {
 
-  /** An environment on the current Vert.x context, or on a new one, with the real clock and real randomness. */
+  /**
+   * An environment on the current Vert.x context, or on a new one, with the real clock and real randomness. It may
+   * outlive the current request, so its context is {@link #withoutRequest}.
+   */
   static Env of(Vertx vertx) {
-    return new VertxEnv(vertx);
+    return new VertxEnv(vertx, withoutRequest(vertx.getOrCreateContext()));
+  }
+
+  /** Like {@link #of}, but on the context of the current request. Only for work and results of that caller. */
+  static Env ofCaller(Vertx vertx) {
+    return new VertxEnv(vertx, vertx.getOrCreateContext());
+  }
+
+  /**
+   * The context of a request's verticle; any other context is returned as it is. Vert.x gives each request a duplicate
+   * of that context, in which applications keep its user and its trace.
+   */
+  static Context withoutRequest(Context context) {
+    return VertxEnv.withoutRequest(context);
+  }
+
+  /** Runs work at once, with the current context {@link #withoutRequest}. For code that captures that context. */
+  static <T> T outsideRequest(Supplier<T> work) {
+    return VertxEnv.outsideRequest(work);
   }
 
   /**

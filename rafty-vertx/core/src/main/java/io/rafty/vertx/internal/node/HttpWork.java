@@ -34,7 +34,7 @@ public enum HttpWork {
       task.run();
       return;
     }
-    Env env = Env.of(context.owner());
+    Env env = Env.ofCaller(context.owner());
     Map<HttpWork, BulkTasks> busy = env.sharedOnEventLoop(Queues.class, Queues::new).busy;
     BulkTasks queue = busy.computeIfAbsent(this, idle -> new BulkTasks(env));
     queue.run(() -> {

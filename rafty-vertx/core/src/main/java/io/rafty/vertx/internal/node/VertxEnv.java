@@ -57,9 +57,27 @@ final class VertxEnv implements Env {
   private final ContextInternal context;
   private final RandomGenerator random = new SplittableRandom();
 
-  VertxEnv(Vertx vertx) {
+  VertxEnv(Vertx vertx, Context context) {
     this.vertx = vertx;
-    this.context = (ContextInternal) vertx.getOrCreateContext();
+    this.context = (ContextInternal) context;
+  }
+
+  static Context withoutRequest(Context context) {
+    return ((ContextInternal) context).unwrap();
+  }
+
+  static <T> T outsideRequest(Supplier<T> work) {
+    ContextInternal current = ContextInternal.current();
+    if (current == null || !current.isDuplicate()) {
+      return work.get();
+    }
+    ContextInternal verticle = current.unwrap();
+    ContextInternal before = verticle.beginDispatch();
+    try {
+      return work.get();
+    } finally {
+      verticle.endDispatch(before);
+    }
   }
 
   @Override
@@ -168,17 +186,19 @@ final class VertxEnv implements Env {
   /** Uses Vert.x's internal API, since the public one does not tell when a context is closed. */
   @Override
   public Timer whenOver(Runnable task) {
-    Closeable hook = done -> context.runOnContext(hop -> {
+    // the hook outlives the request of a caller
+    ContextInternal verticle = context.unwrap();
+    Closeable hook = done -> verticle.runOnContext(hop -> {
       try {
         task.run();
       } finally {
         done.succeed();
       }
     });
-    if (!context.closeFuture().add(hook)) {
+    if (!verticle.closeFuture().add(hook)) {
       execute(task);
     }
-    return () -> context.removeCloseHook(hook);
+    return () -> verticle.removeCloseHook(hook);
   }
 
   @Override

@@ -60,7 +60,7 @@ public final class ClusterData {
 
   /** The result is a {@link FencedLock}. It belongs to this node, not to the verticle that has asked. */
   public Future<Lock> lock(String name, long timeoutMillis) {
-    Promise<Void> lost = Env.of(application).promise();
+    Promise<Void> lost = Env.ofCaller(application).promise();
     return onRaft(SharedDataThrottle.Kind.LOCK, CallSize.NONE, () -> node.lock(name, timeoutMillis).map(held -> {
       held.lost().onComplete(result -> deliver(lost, result));
       return new DelegatingLock(held, lost.future(),
@@ -90,7 +90,7 @@ public final class ClusterData {
   private <T> Future<T> onRaft(SharedDataThrottle.Kind kind, CallSize weight, Supplier<Future<T>> work,
     Consumer<T> unclaimed) {
     try {
-      Promise<T> promise = Env.of(application).promise();
+      Promise<T> promise = Env.ofCaller(application).promise();
       intake.submit(kind, weight, work, (result, failure) -> {
         if (failure != null) {
           deliver(promise, Future.failedFuture(failure));
@@ -138,7 +138,7 @@ public final class ClusterData {
 
   /** Decodes pages on the context of the present caller. */
   <T> MapPageDecoder<T> relay(Consumer<T> decode) {
-    return new MapPageDecoder<>(Env.of(application)::execute, decode);
+    return new MapPageDecoder<>(Env.ofCaller(application)::execute, decode);
   }
 
   /** Keeps the handlers of {@link #close()} off Raft's thread. */

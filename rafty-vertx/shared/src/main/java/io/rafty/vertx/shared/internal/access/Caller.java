@@ -17,7 +17,7 @@ public record Caller(Env env, boolean visitor) {
   /** The current caller, before it enters the context of the {@code RaftSharedData}, which is {@code home}. */
   public static Caller current(Env home) {
     boolean visitor = Vertx.currentContext() != null && !home.inContext();
-    return new Caller(visitor ? Env.of(Vertx.currentContext().owner()) : home, visitor);
+    return new Caller(visitor ? Env.ofCaller(Vertx.currentContext().owner()) : home, visitor);
   }
 
   /** A promise whose handlers run in the verticle: what they request in turn ends with it, too. */
