@@ -326,6 +326,17 @@ class HttpHostTest {
   }
 
   @Test
+  void aNodeWithTlsDoesNotStartWithAnUnderscoreInAHostName() throws Exception {
+    RaftClusterOptions options = loopback(1).setHost(HERE).setSecurity(TestKeys.in(folder).options("server"));
+    for (RaftClusterOptions wrong : List.of(new RaftClusterOptions(options).setPublicHost("shop_a.invalid"),
+      new RaftClusterOptions(options).setPeers(List.of("shop_a.invalid:" + options.getPort())))) {
+      String message = failure(nodes.starting(wrong, new VertxOptions().setAddressResolverOptions(
+        new AddressResolverOptions().setHostsValue(Buffer.buffer(HERE + " shop_a.invalid")))));
+      assertTrue(message.contains("'shop_a.invalid' contains an underscore"), message);
+    }
+  }
+
+  @Test
   void aProtectedNodeDoesNotJoinAnOpenCluster() throws Exception {
     RaftClusterOptions options = loopback(2);
     nodes.start(options);

@@ -39,7 +39,8 @@ import javax.net.ssl.SSLException;
 /**
  * Connects to other servers over HTTP, and contacts those in the options first. May be called from any thread. Peers
  * run on the context on which {@link #connect} is called; connections that groups share run on the context on which
- * this object was created. Creating it throws an {@link IllegalArgumentException} if a peer is not an address.
+ * this object was created. Creating it throws an {@link IllegalArgumentException} if a peer is not an address, or if
+ * TLS must verify a host name that contains an underscore.
  */
 public final class HttpPeers implements PeersProvider {
 
@@ -67,7 +68,8 @@ public final class HttpPeers implements PeersProvider {
     this.context = vertx.getOrCreateContext();
     this.security = security;
     this.options = new RaftOptions(options).validate();
-    options.getPeers().forEach(PeerAddress::parse);
+    PeerAddress.of(options.getAddress()).ifPresent(this::checkVerifiable);
+    options.getPeers().forEach(this::check);
     HttpClientBuilder builder = vertx.httpClientBuilder()
       .with(new HttpClientOptions(clientOptions).setTcpNoDelay(true).setMaxChunkSize(CHUNK_BYTES));
     security.client().ifPresent(builder::with);
@@ -122,7 +124,18 @@ public final class HttpPeers implements PeersProvider {
 
   @Override
   public void check(String address) {
-    PeerAddress.parse(address);
+    checkVerifiable(PeerAddress.parse(address));
+  }
+
+  /** The JDK rejects such a name whatever the certificate says. The zone of an IPv6 address is no name. */
+  private void checkVerifiable(PeerAddress address) {
+    String host = address.host();
+    if (security.options().isTls() && security.options().isVerifyHosts() && host.contains("_")
+      && !host.startsWith("[")) {
+      throw new IllegalArgumentException("the host name '" + host + "' contains an underscore, so Java cannot verify"
+        + " its TLS certificate: give that host an alias such as '" + host.replace('_', '-') + "', add the alias to its"
+        + " certificate, and use it in the addresses of all servers");
+    }
   }
 
   @Override
@@ -149,7 +162,7 @@ public final class HttpPeers implements PeersProvider {
    */
   public PeersProvider group(String name, List<String> servers) {
     String path = GroupName.path(GroupName.check(name));
-    servers.forEach(PeerAddress::parse);
+    servers.forEach(this::check);
     List<String> addresses = servers.stream().map(server -> server + path).toList();
     return new PeersProvider() {
 
