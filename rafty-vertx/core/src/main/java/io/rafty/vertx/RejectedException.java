@@ -44,7 +44,10 @@ public final class RejectedException extends RaftException {
     TRANSFER_FAILED,
     /** The idempotency key was used before, for another command: use a new key for each command. */
     KEY_REUSED,
-    /** A message could not be understood: check that all servers run the same version. */
+    /**
+     * A message could not be understood: check that all servers run the same version. Or it is for a service that the
+     * selected state machine does not run.
+     */
     MALFORMED,
     /** This server has no group of that name: check the name, and that the group is deployed here. */
     NO_SUCH_GROUP,

@@ -61,7 +61,8 @@ public interface StateMachine {
   /**
    * Identifies the application, so that servers of two applications do not form one cluster after their addresses were
    * mixed up. A new server can only join servers whose state machine returns the same text. All versions of an
-   * application must therefore return the same. By default it is empty.
+   * application must therefore return the same. By default it is empty. Asked when the node is created, also by a
+   * witness. A {@code RaftSharedData} finds its state machine by this text, so a wrapper must forward it.
    */
   default String application() {
     return "";

@@ -16,11 +16,13 @@ import java.util.Map;
  *
  * @param maxAge  of a stale read, in milliseconds
  * @param machine the name of the state machine; empty for the one without a name
+ * @param service the URL-encoded name of the service that the state machine must run; empty for any
  * @param cluster the id of the only cluster that may carry it out; empty for any
  * @param session the session of a command without a key, once it is numbered; otherwise empty
  * @param frame   the body and, of a command, its key or its numbers
  */
-record ClientRequest(Kind kind, long maxAge, String machine, String cluster, String session, RouteRequest frame) {
+record ClientRequest(Kind kind, long maxAge, String machine, String service, String cluster, String session,
+                     RouteRequest frame) {
 
   /** What is asked for. */
   enum Kind { COMMAND, READ, STALE_READ, LOCAL_READ, STATUS }
@@ -30,7 +32,7 @@ record ClientRequest(Kind kind, long maxAge, String machine, String cluster, Str
   private static final long NO_INDEX = -1;
 
   private ClientRequest(Kind kind, long maxAge, String key, Buffer body) {
-    this(kind, maxAge, "", "", "", new RouteRequest(key, 0, 0, kind == Kind.COMMAND ? NO_INDEX : 0, body));
+    this(kind, maxAge, "", "", "", "", new RouteRequest(key, 0, 0, kind == Kind.COMMAND ? NO_INDEX : 0, body));
   }
 
   /** A command that the client will identify by a number. */
@@ -66,7 +68,7 @@ record ClientRequest(Kind kind, long maxAge, String machine, String cluster, Str
 
   /** This command with its number, and an index that was applied before the number was first used. */
   ClientRequest numbered(String inSession, long number, long lowest, long since) {
-    return new ClientRequest(kind, maxAge, machine, cluster, inSession,
+    return new ClientRequest(kind, maxAge, machine, service, cluster, inSession,
       new RouteRequest("", number, lowest, since, body()));
   }
 
@@ -75,17 +77,23 @@ record ClientRequest(Kind kind, long maxAge, String machine, String cluster, Str
     if (index < 0) {
       throw new IllegalArgumentException("an index must not be negative: " + index);
     }
-    return new ClientRequest(kind, maxAge, machine, cluster, session, new RouteRequest(key(), 0, 0, index, body()));
+    return new ClientRequest(kind, maxAge, machine, service, cluster, session,
+      new RouteRequest(key(), 0, 0, index, body()));
   }
 
   /** This request, for that cluster only: servers of other clusters refuse it. */
   ClientRequest to(String clusterId) {
-    return new ClientRequest(kind, maxAge, machine, clusterId, session, frame);
+    return new ClientRequest(kind, maxAge, machine, service, clusterId, session, frame);
   }
 
   /** This request, for the state machine of that name. */
   ClientRequest machine(String name) {
-    return new ClientRequest(kind, maxAge, name, cluster, session, frame);
+    return new ClientRequest(kind, maxAge, name, service, cluster, session, frame);
+  }
+
+  /** This request, for a state machine that runs the service with that URL-encoded name. */
+  ClientRequest service(String name) {
+    return new ClientRequest(kind, maxAge, machine, name, cluster, session, frame);
   }
 
   /** True for a command whose caller knows an index that was applied before the key was first used. */
@@ -118,7 +126,7 @@ record ClientRequest(Kind kind, long maxAge, String machine, String cluster, Str
   /** True if the two differ in their frames only, so that they can share an exchange. */
   boolean goesWith(ClientRequest other) {
     return kind == other.kind && maxAge == other.maxAge && machine.equals(other.machine)
-      && cluster.equals(other.cluster) && session.equals(other.session);
+      && service.equals(other.service) && cluster.equals(other.cluster) && session.equals(other.session);
   }
 
   HttpMethod method() {
@@ -156,6 +164,9 @@ record ClientRequest(Kind kind, long maxAge, String machine, String cluster, Str
     }
     if (!machine.isEmpty()) {
       all.put(MachineName.HEADER, machine);
+    }
+    if (!service.isEmpty()) {
+      all.put(MachineName.SERVICE_HEADER, service);
     }
     if (isCommand()) {
       // not valid for a single command, so an exchange whose content type is lost on the way is never taken for one

@@ -12,6 +12,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.ClientSSLOptions;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -70,11 +72,14 @@ public final class RaftClient {
   private final Shared shared;
   private final long timeout;
   private final String machine;
+  /** The URL-encoded name of the service of a {@link ServiceClient}; otherwise empty. */
+  private final String serviceName;
 
-  private RaftClient(Shared shared, long timeout, String machine) {
+  private RaftClient(Shared shared, long timeout, String machine, String serviceName) {
     this.shared = shared;
     this.timeout = timeout;
     this.machine = machine;
+    this.serviceName = serviceName;
   }
 
   /**
@@ -90,7 +95,7 @@ public final class RaftClient {
   static RaftClient create(Env env, RaftClientOptions options, Transport transport) {
     ClientCore core = new ClientCore(options, env, new SecureRandom(), transport);
     return new RaftClient(new Shared(env, new CallsInOrder(env), env.whenOver(core::close), core,
-      options.getMaxConcurrentRequests(), new AtomicInteger()), options.getRequestTimeout(), StateMachines.UNNAMED);
+      options.getMaxConcurrentRequests(), new AtomicInteger()), options.getRequestTimeout(), StateMachines.UNNAMED, "");
   }
 
   /**
@@ -102,7 +107,7 @@ public final class RaftClient {
     if (millis < 1) {
       throw new IllegalArgumentException("a request timeout must be at least 1 ms, not " + millis);
     }
-    return new RaftClient(shared, millis, machine);
+    return new RaftClient(shared, millis, machine, serviceName);
   }
 
   /**
@@ -113,7 +118,7 @@ public final class RaftClient {
    * @throws IllegalArgumentException if the name is not valid
    */
   public RaftClient machine(String name) {
-    return new RaftClient(shared, timeout, StateMachines.checkName(name));
+    return new RaftClient(shared, timeout, StateMachines.checkName(name), serviceName);
   }
 
   /**
@@ -213,9 +218,17 @@ public final class RaftClient {
     return new TypedClient<>(this, commands, results);
   }
 
-  /** This client for the commands and queries of a service, which the cluster must run. */
+  /**
+   * This client for the commands and queries of a service. The server that gets a request chooses the state machine by
+   * the service's name, as {@link Service#on} does. If it finds none, or several, the request fails at once with {@link
+   * Reason#MALFORMED}, and the message names the candidates.
+   *
+   * <p>For the {@linkplain #request(Buffer) order of commands}, only the name that was passed to {@link #machine}
+   * counts. So select a state machine in the same way for all commands whose order matters.
+   */
   public ServiceClient service(Service<?, ?> service) {
-    return new ServiceClient(this, Objects.requireNonNull(service, "service"));
+    String name = URLEncoder.encode(Objects.requireNonNull(service, "service").name(), StandardCharsets.UTF_8);
+    return new ServiceClient(new RaftClient(shared, timeout, machine, name), service);
   }
 
   /**
@@ -272,7 +285,8 @@ public final class RaftClient {
       return Future.failedFuture(new RejectedException(Reason.OVERLOADED, shared.limit + " requests are in"
         + " progress, the maximum that option 'maxConcurrentRequests' allows: retry when some have completed"));
     }
-    ClientRequest addressed = machine.isEmpty() ? message : message.machine(machine);
+    ClientRequest selected = machine.isEmpty() ? message : message.machine(machine);
+    ClientRequest addressed = serviceName.isEmpty() ? selected : selected.service(serviceName);
     // called twice: the caller's context may be closed by the time of the answer, and the client's before the call
     AtomicBoolean open = new AtomicBoolean(true);
     Runnable ended = () -> {

@@ -31,7 +31,8 @@ class ClientRequestTest {
   }
 
   private static ClientRequest numbered(String session, long number) {
-    return new ClientRequest(ClientRequest.Kind.COMMAND, 0, "", "", session, new RouteRequest("", number, 1, 0, BODY));
+    return new ClientRequest(ClientRequest.Kind.COMMAND, 0, "", "", "", session,
+      new RouteRequest("", number, 1, 0, BODY));
   }
 
   private static List<Object> head(ClientRequest request) {

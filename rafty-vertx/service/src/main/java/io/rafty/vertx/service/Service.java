@@ -6,6 +6,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.internal.memory.HeapUsage;
+import io.rafty.vertx.internal.spi.MachineDirectory;
 import io.rafty.vertx.service.internal.json.Json;
 import io.rafty.vertx.service.internal.json.KotlinCells;
 import io.rafty.vertx.service.internal.json.PolymorphicSerializer;
@@ -621,11 +622,17 @@ public final class Service<S, E> {
   }
 
   /**
-   * Returns a typed interface to this service on a node that runs it. For a named state machine, pass
-   * {@link RaftNode#machine}.
+   * Returns a typed interface to the state machine that runs the service of this {@link #name()}. Given a node, that is
+   * its unnamed state machine, or else the only one that runs the service. To choose among several, pass
+   * {@link RaftNode#machine}. The call is cheap, and works before the node has started. An application's own
+   * implementation of {@link ReplicatedMachine} is used as it is.
+   *
+   * @throws IllegalArgumentException if the selected state machine runs something else, or the node has none or several
+   *     to choose from. The message names the candidates
    */
   public ServiceNode<E> on(ReplicatedMachine machine) {
-    return new ServiceNode<>(this, machine);
+    return new ServiceNode<>(this,
+      MachineDirectory.find(machine, new MachineDirectory.Application(name(), true)).orElse(machine));
   }
 
   /** The codec of the commands, for the test kit and for raw requests. */

@@ -4,8 +4,10 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.internal.node.Env;
+import io.rafty.vertx.internal.spi.MachineDirectory;
 import io.rafty.vertx.shared.internal.access.LeaseKeeper;
 import io.rafty.vertx.shared.internal.access.NodeStopHook;
+import io.rafty.vertx.shared.internal.access.PossibleWrapper;
 import io.rafty.vertx.shared.internal.access.StateAccess;
 import io.rafty.vertx.shared.internal.access.StateSizeUpdater;
 import io.rafty.vertx.shared.internal.format.Command;
@@ -71,20 +73,29 @@ public final class RaftSharedData {
   /**
    * Creates one with default options, on the current context or a new one.
    *
-   * @param machine a node whose state machine is a {@link SharedStateMachine}, or {@link RaftNode#machine} if the state
-   *                machine has a name
+   * <p>Given a node, this uses its unnamed state machine if that is a {@link SharedStateMachine}, or else the only one
+   * that is. A wrapper counts if it forwards {@code application()}. Any other custom state machine may be one too.
+   * If it is selected, or the node has no better one, it gets commands only once it has answered a query for shared
+   * data. Otherwise calls fail with {@link io.rafty.vertx.RejectedException.Reason#MALFORMED}.
+   *
+   * @param machine a node, or {@link RaftNode#machine} to choose among several state machines
+   * @throws IllegalArgumentException if the selected state machine runs something else, or the node has none or several
+   *     to choose from. The message names the candidates
    */
   public static RaftSharedData create(Vertx vertx, ReplicatedMachine machine) {
     return create(vertx, machine, new SharedDataOptions());
   }
 
   /**
-   * Creates one on the current context or a new one.
+   * As {@link #create(Vertx, ReplicatedMachine)}, with options.
    *
    * @throws IllegalArgumentException if an option is out of range; the message names it
    */
   public static RaftSharedData create(Vertx vertx, ReplicatedMachine machine, SharedDataOptions options) {
-    return create(Env.of(vertx), machine, options);
+    Supplier<ReplicatedMachine> own =
+      MachineDirectory.find(machine, new MachineDirectory.Application(SharedStateMachine.APPLICATION, false))
+        .<Supplier<ReplicatedMachine>>map(found -> () -> found).orElseGet(() -> new PossibleWrapper(machine));
+    return new RaftSharedData(Env.of(vertx), own, new SharedDataOptions(options).validate(), false);
   }
 
   /** Creates one with another environment, such as that of a simulator. */
@@ -104,12 +115,12 @@ public final class RaftSharedData {
     return new RaftSharedData(env, machine, new SharedDataOptions(options).validate(), true);
   }
 
-  /** As {@link #create(Vertx, ReplicatedMachine)}, for the state machine without a name. */
+  /** As {@link #create(Vertx, ReplicatedMachine)}, for a node. */
   public static RaftSharedData create(Vertx vertx, RaftNode node) {
     return create(vertx, (ReplicatedMachine) node);
   }
 
-  /** As {@link #create(Vertx, ReplicatedMachine, SharedDataOptions)}, for the state machine without a name. */
+  /** As {@link #create(Vertx, ReplicatedMachine, SharedDataOptions)}, for a node. */
   public static RaftSharedData create(Vertx vertx, RaftNode node, SharedDataOptions options) {
     return create(vertx, (ReplicatedMachine) node, options);
   }

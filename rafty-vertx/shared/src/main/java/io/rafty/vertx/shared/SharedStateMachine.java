@@ -42,6 +42,8 @@ import java.util.Optional;
  */
 public final class SharedStateMachine implements StateMachine, BuiltInStateMachine {
 
+  static final String APPLICATION = "rafty shared data";
+
   /** A snapshot that keeps less than this, or than a quarter of the state, is not worth replacing. */
   private static final long NEGLIGIBLE_BYTES = 4 << 20;
 
@@ -81,7 +83,7 @@ public final class SharedStateMachine implements StateMachine, BuiltInStateMachi
 
   @Override
   public String application() {
-    return "rafty shared data";
+    return APPLICATION;
   }
 
   /** As {@link #apply(long, long, Buffer)}, without advancing the time. */

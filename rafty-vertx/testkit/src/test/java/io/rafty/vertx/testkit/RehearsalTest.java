@@ -324,6 +324,9 @@ class RehearsalTest {
       assertEquals(new Entries(0, 10), rehearsal.report().machine("shop").collections().get("byCustomer"));
       assertEquals(1, rehearsal.report().machine("added").versionAfter());
       assertEquals(1, COUNTS.on(rehearsal.node().machine("counts")).read(new Read("visits")).await());
+      assertThrows(IllegalArgumentException.class, () -> COUNTS.on(rehearsal.node()));
+      assertEquals(next.on(rehearsal.node().machine("shop")).lastChange().await(),
+        next.on(rehearsal.node()).lastChange().await());
       assertThrows(IllegalArgumentException.class, () -> rehearsal.report().machine("missing"));
     }
     assertContains(failureOf(several, KeyValueStateMachine.create()), "no state machine 'counts'");

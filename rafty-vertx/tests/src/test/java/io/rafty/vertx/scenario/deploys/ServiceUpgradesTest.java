@@ -136,7 +136,7 @@ class ServiceUpgradesTest {
   }
 
   private static Service<Notes, Void> notes() {
-    return Service.create("notes", Notes.class)
+    return Service.create(Shops.FIRST.name(), Notes.class)
       .query(Shops.Items.class, (notes, query, now) -> List.copyOf(notes.all))
       .command(Shops.Add.class, (notes, add, step) -> {
         notes.all.add(add.item());

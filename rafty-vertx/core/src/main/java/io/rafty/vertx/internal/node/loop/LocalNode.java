@@ -40,6 +40,7 @@ import io.rafty.vertx.internal.protocol.members.MemberManager;
 import io.rafty.vertx.internal.protocol.raft.Beat;
 import io.rafty.vertx.internal.session.Answer;
 import io.rafty.vertx.internal.session.MigratedCommand;
+import io.rafty.vertx.internal.spi.MachineDirectory;
 import io.rafty.vertx.internal.spi.RejectionBeforeEncoding;
 import io.rafty.vertx.internal.storage.snapshots.BackupStream;
 import io.rafty.vertx.internal.util.ExceptionSafeCalls;
@@ -71,7 +72,7 @@ import java.util.function.Supplier;
  * The public side of a node, and its life cycle. Calls reach the node's thread through the {@link NodeThreadInbox}, and
  * {@link  NodeLoop} has what the node does while it runs.
  */
-public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
+public final class LocalNode implements RaftNode, RejectionBeforeEncoding, MachineDirectory.Source {
 
   /** A node starts once, and ends by being stopped or by a failure. */
   private enum Lifecycle { NEW, STARTING, RUNNING, ENDED }
@@ -89,6 +90,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
   private final Instrumentation instrumentation;
   private final LogLines lines;
   private final StateMachineLifecycle life;
+  private final MachineDirectory directory;
   private final RequestLimits limits;
   private final NodeThreadInbox inbox;
   private final RaftEndpoint endpoint;
@@ -134,6 +136,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     this.started = env.promise();
     this.lines = new LogLines(env, id, group(), hosting.isManaged(), hosting.advised());
     this.life = new StateMachineLifecycle(machines, options, env, lines);
+    this.directory = new MachineDirectory(machines, options.isWitness());
     this.context = new NodeContext(env, options, log, snapshots, life.sessions(), lines, this::fail);
     context.replace(ContractCheckingLog.of(context, log), MonitoredSnapshotStore.of(context, snapshots));
     this.announcer = new Announcer(id, lines);
@@ -497,6 +500,11 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
   @Override
   public ReplicatedMachine machine(String name) {
     return new StateMachineRequests(Objects.requireNonNull(name, "name"), this, inbox, env);
+  }
+
+  @Override
+  public MachineDirectory directory() {
+    return directory;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.internal.node.RunningHandler;
 import io.rafty.vertx.internal.node.reads.EventReadStream;
 import io.rafty.vertx.internal.options.FixedLimits;
+import io.rafty.vertx.internal.spi.MachineDirectory;
 import io.rafty.vertx.internal.spi.RejectionBeforeEncoding;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Completable;
@@ -20,7 +21,13 @@ import java.util.function.Function;
 
 /** The application's requests to one of the node's state machines. */
 record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, Env env)
-  implements ReplicatedMachine, RejectionBeforeEncoding {
+  implements ReplicatedMachine, RejectionBeforeEncoding, MachineDirectory.Source {
+
+  @Override
+  public MachineDirectory directory() {
+    return node.directory();
+  }
+
   @Override
   public Optional<Future<Buffer>> rejectIfFull(long expectedBytes) {
     return inbox.rejectIfFull(name, expectedBytes);

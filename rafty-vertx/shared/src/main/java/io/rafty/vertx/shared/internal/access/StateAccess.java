@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends commands and queries to the shared state, from the context of the {@code RaftSharedData}. Locks, watches and
@@ -55,6 +56,8 @@ public final class StateAccess {
   private final Set<Watch> watches = new LinkedHashSet<>();
   private final Set<Future<?>> startingWatches = new LinkedHashSet<>();
   private final Set<Runnable> closeHooks = new LinkedHashSet<>();
+  /** The query with which a {@link PossibleWrapper} shows that it keeps shared data. */
+  private @Nullable Future<SharedReply> proof;
   private long tickets;
   private long measuredAt;
   private boolean noticing;
@@ -170,7 +173,7 @@ public final class StateAccess {
     if (command.grows() && env.now() - measuredAt >= MEASURE_MILLIS) {
       measure();
     }
-    return machine.get().request(room.capacityFor(command).attachTo(command).encode()).map(bytes -> {
+    return request(room.capacityFor(command).attachTo(command).encode()).map(bytes -> {
       SharedReply reply = readable(bytes);
       if (reply.status() == Status.FULL) {
         throw full.logged(command instanceof Command.Put put ? writeTo(put.map()) : "a lock, counter or service",
@@ -178,6 +181,18 @@ public final class StateAccess {
       }
       return reply;
     });
+  }
+
+  /** Commands that wait for the proof keep their order, because they all wait for the same Future. */
+  private Future<Buffer> request(Buffer command) {
+    if (!(machine instanceof PossibleWrapper) || (proof != null && proof.succeeded())) {
+      return machine.get().request(command);
+    }
+    if (proof == null || proof.failed()) {
+      proof = local(new Query.Revision());
+    }
+    return proof.compose(_ -> machine.get().request(command),
+      failure -> Future.failedFuture(failure instanceof RejectedException ? failure : unreadable()));
   }
 
   private static String writeTo(String map) {
@@ -232,7 +247,11 @@ public final class StateAccess {
     } catch (IllegalArgumentException notAReply) {
       // another state machine has answered, or another version
     }
-    throw new RejectedException(RejectedException.Reason.MALFORMED, "the state machine cannot read the request: was"
+    throw unreadable();
+  }
+
+  private static RejectedException unreadable() {
+    return new RejectedException(RejectedException.Reason.MALFORMED, "the state machine cannot read the request: was"
       + " the node created with a SharedStateMachine, and do all servers run the same version?");
   }
 
