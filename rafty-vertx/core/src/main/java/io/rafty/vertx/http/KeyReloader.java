@@ -35,19 +35,19 @@ final class KeyReloader {
   KeyReloader(Vertx vertx, Security security) {
     this.vertx = vertx;
     this.security = security;
-    this.certificates = new CertificateExpiryMonitor(vertx.getOrCreateContext(), Env.of(vertx)::wallClock,
-      status -> nodes.forEach(node -> reportExpiry(node, status)));
+    this.certificates = new CertificateExpiryMonitor(Env.withoutRequest(vertx.getOrCreateContext()),
+      Env.of(vertx)::wallClock, status -> nodes.forEach(node -> reportExpiry(node, status)));
   }
 
   /** Starts the periodic reload and the expiry check. Called once the files are loaded. */
   Future<?> begin() {
     long interval = security.options().getReloadInterval();
     if (interval > 0) {
-      timer = vertx.setPeriodic(interval, tick -> {
+      timer = Env.outsideRequest(() -> vertx.setPeriodic(interval, tick -> {
         if (Objects.requireNonNull(reloading.get()).isComplete()) {
           reload();
         }
-      });
+      }));
     }
     return watchCertificates();
   }

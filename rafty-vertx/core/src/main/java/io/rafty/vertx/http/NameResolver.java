@@ -1,5 +1,6 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.internal.transport.dns.CachedHost;
 import io.rafty.vertx.internal.transport.dns.NameLookup;
 import io.rafty.vertx.internal.transport.exchange.Dispatcher;
@@ -44,7 +45,7 @@ public final class NameResolver {
 
   NameResolver(Vertx vertx, AddressResolverOptions options) {
     this.vertx = vertx;
-    this.context = vertx.getOrCreateContext();
+    this.context = Env.withoutRequest(vertx.getOrCreateContext());
     this.options = options;
   }
 

@@ -154,8 +154,8 @@ final class Layers {
     // these classes log what an application or its operator must correct
     new Row(".http.MissedBody .internal.transport.exchange.SlowReaders .internal.transport.exchange.MemoryLimit",
       ".internal.node.Env"),
-    // connections outlive the request in which they were created
-    new Row(".http.HttpPeers", ".internal.node.Env"),
+    // connections and groups outlive the request in which they were created
+    new Row(".http.HttpPeers .http.NameResolver .http.GroupRouter", ".internal.node.Env"),
     // an answer counts against the memory limit until it has been written into its frame
     new Row(".http.RouteService", ".internal.node.admission.QueuedAnswer"),
     // a route that has sent a command must not respond that nothing was changed
