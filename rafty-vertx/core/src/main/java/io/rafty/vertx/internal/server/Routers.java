@@ -11,6 +11,7 @@ import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.internal.transport.security.AccessRule;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
@@ -59,9 +60,24 @@ public record Routers(Router peers, Router clients) {
       }
       Statuses.fail(context, mistake(status, context));
     }));
-    // Vert.x would log the failure in full. It still sends the response.
-    return router.uncaughtErrorHandler(context -> Env.of(vertx).log(Env.Level.ERROR, "a route has failed with status "
-      + context.statusCode(), Optional.ofNullable(context.failure())));
+    return router.uncaughtErrorHandler(Routers::failed);
+  }
+
+  /** Vert.x would log the failure in full. After the error handler of a sub-router, it sends no response. */
+  private static void failed(RoutingContext context) {
+    int status = context.statusCode() < 0 ? 500 : context.statusCode();
+    Env.of(context.vertx()).log(Env.Level.ERROR, "a route has failed with status " + status,
+      Optional.ofNullable(context.failure()));
+    HttpServerResponse response = context.response();
+    if (response.ended() || response.closed()) {
+      return;
+    }
+    if (response.headWritten()) {
+      response.reset(status);
+    } else {
+      response.setStatusCode(status);
+      response.end(response.getStatusMessage());
+    }
   }
 
   /** A route of the application may have failed with a reason of its own. */
