@@ -108,10 +108,15 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- The next three are not available in ${vertx.version}, so they have their newest versions. -->
+        <!-- The next four are not available in ${vertx.version}, so they have their newest versions. -->
         <groupId>io.vertx</groupId>
         <artifactId>vertx-eventbus-bridge-common</artifactId>
         <version>5.2.4</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-auth-jwt</artifactId>
+        <version>5.2.3</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>

@@ -44,7 +44,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers, 
       --zone NAME          what fails together with it; votes are spread over zones
       --read-replica       it serves reads and forwards commands, but never votes
       Also from the environment: RAFTY_ID, RAFTY_HOST, RAFTY_PORT, RAFTY_ADDRESS, RAFTY_PEERS, RAFTY_CLIENT_PORT,
-      RAFTY_DATA, RAFTY_ZONE, RAFTY_TLS. RAFTY_OPTIONS holds any other options, as JSON.
+      RAFTY_DATA, RAFTY_ZONE, RAFTY_TLS, RAFTY_ROLES_FILE. RAFTY_OPTIONS holds any other options, as JSON.
       A host other than the loopback needs --peers, and one of these:
         RAFTY_SERVER_SECRET_FILE  a file with one secret for all servers and clients
         RAFTY_SECRETS_FOLDER      a folder with the secret files servers, clients and operators
@@ -63,6 +63,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers, 
     "zone", "tls");
   private static final String SECRETS = "RAFTY_SECRETS_FOLDER";
   private static final String SECRET = "RAFTY_SERVER_SECRET_FILE";
+  private static final String ROLES = "RAFTY_ROLES_FILE";
   private static final String OPTIONS = "RAFTY_OPTIONS";
   private static final String METRICS = "--metrics";
   private static final String READ_REPLICA = "--read-replica";
@@ -119,7 +120,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers, 
     if (readReplica && !one) {
       throw new UsageException(READ_REPLICA + " is for a server of its own: give it an --id, too");
     }
-    for (String variable : List.of(SECRET, SECRETS, OPTIONS)) {
+    for (String variable : List.of(SECRET, SECRETS, ROLES, OPTIONS)) {
       if (!one && settings.exact(variable).isPresent()) {
         throw new UsageException(variable + " is for a server of its own: give it an --id, too");
       }
@@ -144,7 +145,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers, 
 
   /** The variables of this program that are there, but count as not set. */
   static List<String> empty(Map<String, String> environment) {
-    return Stream.concat(OF_ONE.stream().map(ExampleOptions::variable), Stream.of(SECRET, SECRETS)).sorted()
+    return Stream.concat(OF_ONE.stream().map(ExampleOptions::variable), Stream.of(SECRET, SECRETS, ROLES)).sorted()
       .filter(Settings.of(environment).emptyNames("")::contains).toList();
   }
 

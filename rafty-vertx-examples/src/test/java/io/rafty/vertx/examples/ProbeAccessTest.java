@@ -8,6 +8,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.health.RaftMonitoring;
+import io.rafty.vertx.http.Authentication;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -30,6 +31,7 @@ class ProbeAccessTest {
   private static final String HOST = "127.0.0.1";
   private static final String SECRET = "s".repeat(32);
   private static final String TOKEN = "of-a-user";
+  private static final io.vertx.core.Handler<RoutingContext> LOGIN = Authentication.login(ProbeAccessTest::admit);
 
   /** Who has an authentication handler. */
   private enum Handler { NOBODY, NODE, SERVER_OF_GROUPS }
@@ -53,19 +55,19 @@ class ProbeAccessTest {
       .setSecurity(new SecurityOptions().setSecretPath(Files.writeString(folder.resolve("secret"), SECRET).toString()));
     if (isGroup) {
       RaftGroups groups = RaftGroups.create(options);
-      vertx.deployVerticle(handler == Handler.SERVER_OF_GROUPS ? groups.authenticate(ProbeAccessTest::admit) : groups)
-        .await();
+      vertx.deployVerticle(handler == Handler.SERVER_OF_GROUPS ? groups.authenticate(LOGIN) : groups).await();
       verticle = groups.verticle("orders", KeyValueStateMachine.create());
       prefix = "/groups/orders";
     } else {
       verticle = RaftVerticle.create(options, KeyValueStateMachine.create());
     }
     verticle.routes((router, node) -> RaftMonitoring.mount(vertx, node, router, router));
-    vertx.deployVerticle(handler == Handler.NODE ? verticle.authenticate(ProbeAccessTest::admit) : verticle).await();
+    vertx.deployVerticle(handler == Handler.NODE ? verticle.authenticate(LOGIN) : verticle).await();
   }
 
   private static void admit(RoutingContext context) {
     if (("Bearer " + TOKEN).equals(context.request().getHeader("Authorization"))) {
+      Authentication.admit(context);
       context.next();
     } else {
       context.response().setStatusCode(401).end();

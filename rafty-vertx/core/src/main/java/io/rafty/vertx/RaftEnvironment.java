@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * <td>None</td></tr>
  * <tr><td>{@code RAFTY_SECRETS_FOLDER}</td><td>A folder with the secrets {@code servers}, {@code clients} and
  * {@code operators}</td><td>None</td></tr>
+ * <tr><td>{@code RAFTY_ROLES_FILE}</td><td>See {@link SecurityOptions#getRolesPath()}</td><td>None</td></tr>
  * <tr><td>{@code RAFTY_INSECURE}</td><td>See {@link SecurityOptions#isInsecure()}</td><td>{@code false}</td></tr>
  * <tr><td>{@code RAFTY_WEB_PORT}</td><td>See {@link #webPort()}</td><td>8080</td></tr>
  * <tr><td>{@code RAFTY_OPTIONS}</td><td>Any option without a variable of its own, as the JSON of
@@ -42,7 +43,7 @@ import java.util.stream.Stream;
  * </table>
  *
  * <p>Values are read as {@link Settings} reads them. An empty variable counts as not set. Empty and unknown
- * variables cause {@link #warnings()}. The server reads the files with keys and secrets again every minute.
+ * variables cause {@link #warnings()}. The server reads the files with keys, secrets and roles again every minute.
  */
 public final class RaftEnvironment {
 
@@ -57,12 +58,13 @@ public final class RaftEnvironment {
   private static final String TLS = "RAFTY_TLS";
   private static final String SECRETS = "RAFTY_SECRETS_FOLDER";
   private static final String SECRET = "RAFTY_SERVER_SECRET_FILE";
+  private static final String ROLES = "RAFTY_ROLES_FILE";
   private static final String INSECURE = "RAFTY_INSECURE";
   private static final String WEB_PORT = "RAFTY_WEB_PORT";
   private static final String OPTIONS = "RAFTY_OPTIONS";
 
-  private static final List<String> NAMES =
-    List.of(ADDRESS, CLIENT_PORT, DATA, HOST, ID, INSECURE, OPTIONS, PEERS, PORT, SECRETS, SECRET, TLS, WEB_PORT, ZONE);
+  private static final List<String> NAMES = List.of(ADDRESS, CLIENT_PORT, DATA, HOST, ID, INSECURE, OPTIONS, PEERS,
+    PORT, ROLES, SECRETS, SECRET, TLS, WEB_PORT, ZONE);
 
   /** The options that {@code RAFTY_OPTIONS} must not contain, each with the variable that sets it. */
   private static final Map<String, String> OWN_VARIABLES = Map.of("nodeId", ID, "host", HOST, "port", PORT,
@@ -70,7 +72,7 @@ public final class RaftEnvironment {
   /** The same for the options under {@code security}. */
   private static final Map<String, String> OWN_SECURITY_VARIABLES = Map.of("clientPort", CLIENT_PORT, "keyPath", TLS,
     "certPath", TLS, "trustPath", TLS, "storePasswordPath", TLS, "secretPath", SECRET + " or " + SECRETS,
-    "clientSecretPath", SECRETS, "operatorSecretPath", SECRETS, "insecure", INSECURE);
+    "clientSecretPath", SECRETS, "operatorSecretPath", SECRETS, "rolesPath", ROLES, "insecure", INSECURE);
 
   private static final String PREFIX = "RAFTY_";
 
@@ -289,6 +291,7 @@ public final class RaftEnvironment {
       .setOperatorSecretPath(folder.resolve("operators").toString())
       .setReloadInterval(reloadMillis));
     value(SECRET).ifPresent(file -> security.setSecretPath(file).setReloadInterval(reloadMillis));
+    value(ROLES).ifPresent(file -> security.setRolesPath(file).setReloadInterval(reloadMillis));
     return security.setInsecure(flag(INSECURE));
   }
 

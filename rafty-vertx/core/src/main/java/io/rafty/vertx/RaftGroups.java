@@ -20,6 +20,7 @@ import io.rafty.vertx.internal.server.RepairableFolder;
 import io.rafty.vertx.internal.server.Routers;
 import io.rafty.vertx.internal.storage.FolderTypoDetector;
 import io.rafty.vertx.internal.storage.StorageLocation;
+import io.rafty.vertx.internal.transport.security.DeclaredHandler;
 import io.rafty.vertx.internal.transport.wire.GroupName;
 import io.rafty.vertx.internal.util.ExceptionSafeCalls;
 import io.rafty.vertx.log.FileSnapshots;
@@ -91,7 +92,7 @@ public final class RaftGroups extends VerticleBase {
   private final AtomicInteger busyLeaders = new AtomicInteger();
   private final Set<String> advised = ConcurrentHashMap.newKeySet();
   private final SharedHeapBudgets memory = new SharedHeapBudgets();
-  private Optional<Handler<RoutingContext>> authentication = Optional.empty();
+  private Optional<DeclaredHandler> authentication = Optional.empty();
   private volatile Optional<Shared> shared = Optional.empty();
   private volatile LongSupplier uptime = () -> 0;
   private final DeletionHandlers deletionHandlers = new DeletionHandlers();
@@ -235,7 +236,7 @@ public final class RaftGroups extends VerticleBase {
 
   /** As {@link RaftVerticle#authenticate}, for all groups. */
   public RaftGroups authenticate(Handler<RoutingContext> handler) {
-    authentication = Optional.of(handler);
+    authentication = Optional.of(DeclaredHandler.of(handler));
     return this;
   }
 
@@ -246,10 +247,12 @@ public final class RaftGroups extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    if (authentication.isPresent() && !options.getSecurity().guardsPeers()) {
+    authentication.ifPresent(handler -> handler.check(options.getSecurity()));
+    boolean hasLogin = authentication.filter(DeclaredHandler::isLogin).isPresent();
+    if (hasLogin && !options.getSecurity().guardsPeers()) {
       return Future.failedFuture(SecurityRules.unguarded(options));
     }
-    return ports.open(vertx, authentication.isPresent()).map(bound -> {
+    return ports.open(vertx, hasLogin).map(bound -> {
       GroupRouter router = GroupRouter.create(vertx, bound, ports.security());
       Env env = Env.of(vertx);
       Journal journal = Journal.create(threads("journal", 1), bound.getDataFolder() + "/" + Journal.FOLDER,

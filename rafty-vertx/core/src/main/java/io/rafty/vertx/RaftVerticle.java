@@ -9,6 +9,7 @@ import io.rafty.vertx.internal.server.NodeHost;
 import io.rafty.vertx.internal.server.PageAddresses;
 import io.rafty.vertx.internal.server.Routers;
 import io.rafty.vertx.internal.server.SingleNodeHost;
+import io.rafty.vertx.internal.transport.security.DeclaredHandler;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -43,7 +44,7 @@ public final class RaftVerticle extends VerticleBase {
   private Optional<Routers> applicationRouters = Optional.empty();
   private Optional<NodeHost> host;
   private BiConsumer<Router, RaftNode> routes = (router, node) -> { };
-  private Optional<Handler<RoutingContext>> authentication = Optional.empty();
+  private Optional<DeclaredHandler> authentication = Optional.empty();
   private Optional<Log> ownLog = Optional.empty();
   private Optional<SnapshotStore> ownSnapshots = Optional.empty();
   private Optional<PeersProvider> ownPeers = Optional.empty();
@@ -118,8 +119,8 @@ public final class RaftVerticle extends VerticleBase {
    * of that router. They are removed when the verticle is undeployed. Deploying fails without a credential for servers,
    * such as {@link SecurityOptions#getSecretPath()}, even on the loopback.
    *
-   * <p>The routes for clients and operators are mounted only behind {@link SecurityOptions#getClientSecretPath()} or
-   * {@link #authenticate}, because such a router is often public.
+   * <p>The routes for clients and operators are mounted only behind {@link SecurityOptions#getClientSecretPath()},
+   * {@link SecurityOptions#getRolesPath()} or {@link #authenticate}, because such a router is often public.
    *
    * <p>With a secret, the routes check no certificate, so a proxy may end TLS. The node reloads its secrets and the
    * certificate of its outgoing connections. Its warning about an expiring certificate checks the files, and not the
@@ -162,20 +163,24 @@ public final class RaftVerticle extends VerticleBase {
   }
 
   /**
-   * Puts a handler, such as an {@link io.vertx.ext.web.handler.AuthenticationHandler}, in front of all routes for
-   * clients and operators, and of the application's own routes. Requests of other servers do not pass it. Deploying
-   * therefore fails with {@link IllegalArgumentException} unless {@link RaftOptions#getSecurity()} protects the routes
-   * of servers: by certificates, a secret, or a separate port for clients.
+   * Puts a login or a filter in front of all routes for clients and operators, and of the application's own routes.
+   * {@link io.rafty.vertx.http.Authentication} declares which of the two a handler is. <b>Each user of a login can
+   * send every command and query</b>, so serve end users on your own HTTP server.
+   *
+   * <p>Deploying fails with {@link IllegalArgumentException} if there is no clients' secret, and the handler is neither
+   * declared nor an {@link io.vertx.ext.web.handler.AuthenticationHandler}. With a login, it also fails if there are
+   * roles, or unless {@link RaftOptions#getSecurity()} protects the routes of servers, which do not pass the handler:
+   * by certificates, a secret, or a separate port for clients.
    *
    * <p>The handler may be asynchronous. The library's routes keep their bodies meanwhile, and so do routes that were
    * created with {@code Routes.withBody}.
    *
-   * <p>With a handler, clients do not need the secret of the servers. A stream of a {@code RaftClient} passes the
-   * handler once, can do only what its path and parameters allow, and lasts for at most 10 s or the idle timeout.
+   * <p>A stream of a {@code RaftClient} passes the handler once, can do only what its path and parameters allow, and
+   * lasts for at most 10 s or the idle timeout.
    */
   public RaftVerticle authenticate(Handler<RoutingContext> handler) {
     checkNotDeployed("authenticate");
-    authentication = Optional.of(handler);
+    authentication = Optional.of(DeclaredHandler.of(handler));
     return this;
   }
 
@@ -239,8 +244,12 @@ public final class RaftVerticle extends VerticleBase {
     }
     NodeHost server = group.orElseGet(() -> hostFor(options.orElseGet(() -> new RaftOptions(config()).validate())));
     host = Optional.of(server);
-    return server.open(vertx, authentication.isPresent()).compose(this::startNode)
+    return server.open(vertx, hasLogin()).compose(this::startNode)
       .recover(failure -> stop().transform(ignored -> Future.failedFuture(failure)));
+  }
+
+  private boolean hasLogin() {
+    return authentication.filter(DeclaredHandler::isLogin).isPresent();
   }
 
   private NodeHost hostFor(RaftOptions own) {
@@ -250,7 +259,8 @@ public final class RaftVerticle extends VerticleBase {
 
   private Future<Void> startNode(NodeHost.NodeResources resources) {
     RaftOptions bound = resources.options();
-    if (authentication.isPresent() && !bound.getSecurity().guardsPeers()) {
+    authentication.ifPresent(handler -> handler.check(bound.getSecurity()));
+    if (hasLogin() && !bound.getSecurity().guardsPeers()) {
       return Future.failedFuture(SecurityRules.unguarded(bound));
     }
     boolean servesClients = host().servesClients(authentication.isPresent());

@@ -68,6 +68,7 @@ public final class SecurityOptions {
   private String secretPath = "";
   private String clientSecretPath = "";
   private String operatorSecretPath = "";
+  private String rolesPath = "";
   private boolean insecure = DEFAULT_INSECURE;
   private List<String> hostNames = List.of();
   private long reloadInterval = DEFAULT_RELOAD_INTERVAL;
@@ -132,6 +133,7 @@ public final class SecurityOptions {
     secretPath = table.text("secretPath", from.secretPath);
     clientSecretPath = table.text("clientSecretPath", from.clientSecretPath);
     operatorSecretPath = table.text("operatorSecretPath", from.operatorSecretPath);
+    rolesPath = table.text("rolesPath", from.rolesPath);
     insecure = table.flag("insecure", from.insecure);
     reloadInterval = table.millis("reloadInterval", from.reloadInterval, 0, 1L << 31);
     clientHost = table.text("clientHost", from.clientHost);
@@ -254,8 +256,8 @@ public final class SecurityOptions {
   /**
    * The file with the secrets of the cluster, one per line, each at least 32 printable ASCII characters without spaces.
    * Servers send the first one with their requests, and accept all of them. Clients need one too, unless they have a
-   * secret, an authentication handler or certificates of their own. Without TLS, anyone who can read the traffic learns
-   * the secret. Empty for none.
+   * secret, a role, a login or certificates of their own. Without TLS, anyone who can read the traffic learns the
+   * secret. Empty for none.
    *
    * <p>The file is UTF-8, and has no comments. A byte order mark and white space around a secret are ignored.
    */
@@ -286,7 +288,7 @@ public final class SecurityOptions {
   /**
    * The file with the secrets of operators, in the format of {@link #getSecretPath()}. If set, only operators can
    * change members and the leader, skip a failing command, and take backups; they can also do all that clients can.
-   * Empty if every client is an operator.
+   * Empty if the secret or certificate of a client is enough for that.
    */
   public String getOperatorSecretPath() {
     return operatorSecretPath;
@@ -299,9 +301,39 @@ public final class SecurityOptions {
   }
 
   /**
+   * The file with the roles of callers. Each line has a caller's name, the SHA-256 digests of its tokens, and what it
+   * may do. A caller sends its token like a secret, and is denied everything else. Empty for none.
+   *
+   * <p>For example:
+   *
+   * <pre>
+   * admin    DIGEST         operator
+   * shop     DIGEST DIGEST  writer machine machine:stock  reader machine:prices
+   * team     DIGEST         writer kv:team/*
+   * billing  DIGEST         writer group:invoices  reader orders/machine
+   * </pre>
+   *
+   * <p>A token has at least 32 characters, and must be random, because the digest is too fast for passwords. The name
+   * is the scope of the caller's idempotency keys. The secrets keep their rights, and cannot be tokens.
+   *
+   * <p>The file is UTF-8. Spaces, tabs and commas separate words, and a word that begins with # begins a comment. A
+   * digest may be in upper case, be followed by the dash that {@code sha256sum} prints, and include a line end after
+   * the token. In a prefix, write a space, a comma, * and % as in a URL.
+   */
+  public String getRolesPath() {
+    return rolesPath;
+  }
+
+  /** Sets {@link #getRolesPath()}. */
+  public SecurityOptions setRolesPath(String rolesPath) {
+    this.rolesPath = Objects.requireNonNull(rolesPath);
+    return this;
+  }
+
+  /**
    * Whether the server accepts callers without the secret of {@link #getSecretPath()}, and may start without one.
    * Anyone who can reach its port then controls the cluster. It still sends its secret, so that a running cluster can
-   * be closed in two rolling restarts. Other secrets, authentication handlers and certificates are still required.
+   * be closed in two rolling restarts. Other secrets, roles, logins and certificates are still required.
    */
   public boolean isInsecure() {
     return insecure;
@@ -316,7 +348,8 @@ public final class SecurityOptions {
   /**
    * Additional host names of this server, for a proxy on the same machine that passes on the header {@code Host}. A
    * server rejects requests on the loopback whose host name could belong to somebody else: a web page in a browser
-   * there could otherwise pose as a page of this server.
+   * there could otherwise pose as a page of this server. A server with such names needs a credential, as it does beyond
+   * the loopback.
    */
   public List<String> getHostNames() {
     return hostNames;

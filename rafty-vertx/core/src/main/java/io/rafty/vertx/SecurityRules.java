@@ -48,6 +48,10 @@ final class SecurityRules {
       "security.clientSecretPath", "'" + options.getClientSecretPath() + "'", UNGUARDED);
     OptionBounds.require(options.getOperatorSecretPath().isEmpty() || options.guardsPeers(),
       "security.operatorSecretPath", "'" + options.getOperatorSecretPath() + "'", UNGUARDED);
+    OptionBounds.require(options.getRolesPath().isEmpty() || !options.getSecretPath().isEmpty()
+      || (options.isClientPortOwn() && !options.isRequireClientCertificates()), "security.rolesPath",
+      "'" + options.getRolesPath() + "'", "only with secretPath, or with a clientPort that demands no certificates,"
+        + " since a caller could otherwise pose as a server");
     options.table().check();
     OptionBounds.require(options.getClientPort() != port || port == 0, "security.clientPort", port,
       "a port other than 'port', or " + SecurityOptions.SAME_PORT + " for one port");

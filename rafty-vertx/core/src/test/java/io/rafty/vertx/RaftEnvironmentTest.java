@@ -62,6 +62,13 @@ class RaftEnvironmentTest {
   }
 
   @Test
+  void theRolesAreReloaded() {
+    SecurityOptions security = RaftEnvironment.of(Map.of("RAFTY_ID", "a", "RAFTY_CLIENT_PORT", "8082",
+      "RAFTY_ROLES_FILE", "roles")).options().getSecurity();
+    assertEquals(List.of("roles", 60_000L), List.of(security.getRolesPath(), security.getReloadInterval()));
+  }
+
+  @Test
   void oneFileIsACompleteSetup() {
     SecurityOptions security = with("RAFTY_SERVER_SECRET_FILE", "secret").options().getSecurity();
     assertEquals(new SecurityOptions().setSecretPath("secret").setReloadInterval(60_000).toJson(), security.toJson());

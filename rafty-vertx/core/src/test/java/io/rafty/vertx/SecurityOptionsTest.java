@@ -21,7 +21,7 @@ class SecurityOptionsTest {
       .setRequireCertificates(false).setRequireClientCertificates(true).setVerifyHosts(false).setSecretPath("s")
       .setClientSecretPath("c").setOperatorSecretPath("o").setHostNames(List.of("n")).setReloadInterval(1)
       .setClientHost("h").setClientPort(2).setMaxHeaderBytes(300).setMaxConnections(4).setIdleTimeout(5)
-      .setInsecure(true)
+      .setInsecure(true).setRolesPath("r")
       .setSsl(new SSLOptions().setEnabledSecureTransportProtocols(Set.of("TLSv1.3")).addCrlPath("crl"));
   }
 

@@ -3,7 +3,9 @@ package io.rafty.vertx.examples.capabilities;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.http.Authentication;
 import io.vertx.ext.web.handler.AuthenticationHandler;
+import java.util.Set;
 
 /** A server that distinguishes users from operators. */
 final class GuardedServer {
@@ -11,14 +13,11 @@ final class GuardedServer {
   private GuardedServer() {
   }
 
-  static RaftVerticle create(RaftOptions options, StateMachine machine, AuthenticationHandler users,
-                             AuthenticationHandler operators) {
+  static RaftVerticle create(RaftOptions options, StateMachine machine, AuthenticationHandler staff,
+                             Set<String> admins) {
     // tag::authenticate[]
-    return RaftVerticle.create(options, machine).authenticate(context -> {
-      // list what users may do, so that any other route needs an operator
-      boolean forUsers = context.normalizedPath().matches("/(command|query|status)");
-      (forUsers ? users : operators).handle(context);
-    });
+    return RaftVerticle.create(options, machine)
+      .authenticate(Authentication.login(staff, http -> admins.contains(http.user().subject())));
     // end::authenticate[]
   }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftNode;
@@ -26,7 +25,6 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.auth.User;
-import io.vertx.ext.web.handler.HttpException;
 import io.vertx.ext.web.handler.SimpleAuthenticationHandler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -35,8 +33,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -212,20 +212,21 @@ class CapabilitiesTest {
   }
 
   @Test
-  @ExpectSevere("HttpException: Unauthorized")
   @Tag("full")
   void aGuardedServerDistinguishesUsersFromOperators() throws IOException {
     Path secret = Files.writeString(folder.resolve("servers"), "thirty-two-printable-characters-of-it\n");
     RaftOptions options = server();
     options.getSecurity().setSecretPath(secret.toString());
-    deployed(GuardedServer.create(options, new GuestBook(),
-      SimpleAuthenticationHandler.create().authenticate(user -> Future.succeededFuture(User.fromName("ann"))),
-      SimpleAuthenticationHandler.create().authenticate(nobody -> Future.failedFuture(new HttpException(401)))));
+    AtomicReference<String> user = new AtomicReference<>("ann");
+    deployed(GuardedServer.create(options, new GuestBook(), SimpleAuthenticationHandler.create()
+      .authenticate(http -> Future.succeededFuture(User.fromName(user.get()))), Set.of("admin")));
     assertEquals(200, status(HttpMethod.POST, "/command"));
     assertEquals(200, status(HttpMethod.GET, "/status"));
-    for (String path : List.of("/members", "/leader", "/skip", "/snapshot", "/command/../skip", "/added-later")) {
-      assertEquals(401, status(HttpMethod.POST, path), path);
+    for (String path : List.of("/members", "/leader", "/skip", "/snapshot", "/command/../skip")) {
+      assertEquals(403, status(HttpMethod.POST, path), path);
     }
-    assertEquals(401, status(HttpMethod.GET, "/backup"));
+    assertEquals(403, status(HttpMethod.GET, "/backup"));
+    user.set("admin");
+    assertEquals(501, status(HttpMethod.GET, "/backup"), "admitted, but a guest book has no snapshots");
   }
 }

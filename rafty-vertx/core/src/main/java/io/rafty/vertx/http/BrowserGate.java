@@ -65,7 +65,7 @@ public final class BrowserGate implements Handler<RoutingContext> {
     own.add(options.getSecurity().getClientHost());
     return new BrowserGate(request -> !isLoopback(request.localAddress()) || knows(own, request.authority()),
       "the Host header does not match any name of this server: if a proxy on this machine passes the header on, add the"
-        + " name to option 'security.hostNames'");
+        + " name to option 'security.hostNames'. The server then needs a secret");
   }
 
   @Override

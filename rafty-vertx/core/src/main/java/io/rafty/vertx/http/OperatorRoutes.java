@@ -54,7 +54,7 @@ final class OperatorRoutes {
   }
 
   void mount(Router router, Security security) {
-    SecretGate clientSecret = SecretGate.clients(security);
+    SecretGate clientSecret = SecretGate.clients(security, router);
     SecretGate operatorSecret = SecretGate.operators(security);
     ClusterGate cluster = new ClusterGate(node);
     UnaryOperator<Route> operators = route -> route.handler(clientSecret).handler(cluster).handler(operatorSecret);

@@ -82,8 +82,8 @@ import java.util.function.Supplier;
  *
  * <p>Mount the routes under any path, but before any {@code BodyHandler}, which would wait for the end of an exchange.
  * Each route demands the {@linkplain SecretGate credential} of its callers: servers, clients or operators. Other routes
- * of the same router are not affected. Mounting fails with {@link IllegalArgumentException} if routes would need no
- * credential, unless {@link io.rafty.vertx.SecurityOptions#isInsecure()} is set.
+ * of the application's router are not affected. Mounting fails with {@link IllegalArgumentException} if routes would
+ * need no credential, unless {@link io.rafty.vertx.SecurityOptions#isInsecure()} is set.
  */
 public final class RaftRouter {
 
@@ -136,11 +136,15 @@ public final class RaftRouter {
     return router;
   }
 
-  /** Creates a router with all routes, to be mounted as a sub-router or served directly. */
+  /**
+   * Creates a router with all routes, to be mounted as a sub-router or served directly. Routes that you add to it need
+   * the credential of a client, and so does every other path below it from then on. Put public routes on its parent.
+   */
   public Router router() {
     Router router = Router.router(vertx);
     mountPeers(router);
     mountClients(router);
+    Guard.mountForLaterRoutes(router, security);
     return router;
   }
 
@@ -167,14 +171,15 @@ public final class RaftRouter {
 
   /** Mounts only the routes for clients and operators. On a shared router, call {@link #mountPeers} first. */
   public void mountClients(Router router) {
-    AccessRule.check(router, options, AccessRule.exposesClients(security.options(), SecretGate.authenticates(router)));
+    AccessRule.check(router, options, AccessRule.exposesClients(security.options(), Guard.hasLogin(router)));
+    router.putMetadata(Target.SERVES_NODE, true);
     for (String path : CHANGING) {
       // before any route with a path parameter, because Vert.x parses the query there
       Route checks = router.route(path.replace(":id", "*")).handler(this::readable);
       (path.contains(":id") ? router.route(path) : checks).handler(BrowserGate.origins());
     }
     // the secret comes first, because the rejection of a foreign request names this cluster
-    SecretGate clients = SecretGate.clients(security);
+    SecretGate clients = SecretGate.clients(security, router);
     ClusterGate cluster = new ClusterGate(node);
     withBody(router, "/command").handler(unlessServer(clients)).handler(unlessServer(cluster))
       .handler(unlessServer(this::command));
@@ -249,7 +254,7 @@ public final class RaftRouter {
   }
 
   private Future<Buffer> request(RoutingContext context, Buffer command) {
-    ReplicatedMachine machine = MachineName.of(context, node);
+    ReplicatedMachine machine = SecretGate.permit(context, MachineName.of(context, node), true);
     return CommandNumber.of(context, command).map(numbered -> {
       IdempotencyKey.tellApplied(context, node);
       return IdempotencyKey.request(context, node.endpoint(), machine.name(), numbered);
@@ -270,7 +275,8 @@ public final class RaftRouter {
 
   private void query(RoutingContext context, Buffer query) {
     Future<Buffer> answer = ExceptionSafeCalls.call(
-      () -> ReadLevel.of(context.request(), MachineName.of(context, node)).apply(query));
+      () -> ReadLevel.of(context.request(), SecretGate.permit(context, MachineName.of(context, node), false))
+        .apply(query));
     answer(context, Bodies.isJson(context) ? JSON : BYTES, answer, body -> Bodies.answer(context, body));
   }
 

@@ -65,7 +65,7 @@ final class RouteService implements ServerExchange.Service {
 
   /** The service for commands. Their session is all that the header {@value CommandNumber#HEADER} contains. */
   static RouteService commands(RoutingContext post, RaftNode node, Security security) {
-    String machine = MachineName.of(post, node).name();
+    String machine = SecretGate.permit(post, MachineName.of(post, node), true).name();
     String session = Objects.requireNonNullElse(post.request().getHeader(CommandNumber.HEADER), "");
     RaftEndpoint endpoint = node.endpoint();
     return new RouteService(post, node, security, Optional.empty(),
@@ -83,7 +83,8 @@ final class RouteService implements ServerExchange.Service {
 
   /** The service for queries, with the consistency in the parameters of the POST. */
   static RouteService queries(RoutingContext post, RaftNode node, Security security) {
-    Function<Buffer, Future<Buffer>> read = ReadLevel.of(post.request(), MachineName.of(post, node));
+    Function<Buffer, Future<Buffer>> read =
+      ReadLevel.of(post.request(), SecretGate.permit(post, MachineName.of(post, node), false));
     return new RouteService(post, node, security, Optional.of(ConnectionLoad.of(post.request()).queries()),
       asked -> read.apply(asked.body()));
   }

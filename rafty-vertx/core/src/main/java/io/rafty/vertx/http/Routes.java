@@ -65,7 +65,7 @@ public final class Routes {
   /** Lets a probe, if there is one for the request, respond to the callers that the router's guard would reject. */
   static void probes(Router router, String path, Function<RoutingContext, Optional<Handler<RoutingContext>>> find) {
     reading(router, path).order(AHEAD_OF_GUARD).handler(context -> find.apply(context)
-      .filter(probe -> SecretGate.isStranger(router, context))
+      .filter(probe -> Guard.isStranger(router, context))
       .ifPresentOrElse(probe -> probe.handle(context), context::next));
   }
 

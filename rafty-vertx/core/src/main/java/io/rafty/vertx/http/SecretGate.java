@@ -1,24 +1,28 @@
 package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.SecurityOptions;
-import io.rafty.vertx.internal.transport.exchange.PausedBody;
 import io.rafty.vertx.internal.transport.security.AccessRule;
+import io.rafty.vertx.internal.transport.security.DeclaredHandler;
 import io.vertx.core.Handler;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts requests with the credential that {@link SecurityOptions} demand of servers, clients or operators. A missing
- * secret gets status 401, and a missing certificate 403. Operators without a secret of their own need only what clients
- * need, and clients without a credential of their own need what servers need.
+ * secret gets status 401, and a missing certificate or right 403. Clients without a credential of their own need what
+ * servers need, or a user from a {@linkplain Authentication#login login}. Operators without a secret of their own need
+ * the credential of clients, for which a user is not enough. The token of a {@linkplain SecurityOptions#getRolesPath()
+ * role} opens only what that role lists. Where no credential is demanded, a request that a proxy has marked as
+ * forwarded gets status 403, unless the server is {@linkplain SecurityOptions#isInsecure() insecure}.
  *
  * <p>A secret is sent as {@code Authorization: Bearer SECRET}. Clients and operators may also send it as the password
  * of Basic authentication, with any user name, so that a browser can ask for it.
@@ -26,14 +30,13 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 public final class SecretGate implements Handler<RoutingContext> {
 
   private static final String UNCHANGED = "io.rafty.vertx.secrets";
-  /** Marks a router that has an authentication handler, and each request that must pass that handler. */
-  private static final String AUTHENTICATES = "io.rafty.vertx.authenticates";
-  /** The key of the operators' gate, in a request that has passed a {@link #guard}. */
-  private static final String OPERATORS = "io.rafty.vertx.operators";
-  /** The key of a guarded router's test for requests that lack a credential. */
-  private static final String STRANGERS = "io.rafty.vertx.strangers";
+  /** The key of the role with which a request was accepted. The file may have changed since. */
+  private static final String ROLE = "io.rafty.vertx.role";
+  private static final List<String> OF_PROXIES =
+    List.of("Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP", "Via");
 
-  private enum Caller { SERVER, CLIENT, OPERATOR }
+  /** A visitor is a client that has yet to pass a login. */
+  private enum Caller { SERVER, VISITOR, CLIENT, OPERATOR }
 
   /** What a request lacks. */
   private enum Missing {
@@ -41,6 +44,15 @@ public final class SecretGate implements Handler<RoutingContext> {
     SERVER_SECRET(401, "send the secret of this cluster's servers, as Authorization: Bearer SECRET"),
     CLIENT_SECRET(401, "send a client secret, as Authorization: Bearer SECRET"),
     OPERATOR_SECRET(401, "send an operator secret, as Authorization: Bearer SECRET"),
+    TOKEN(401, "send a token of at least " + Secrets.SHORTEST + " characters whose digest is in the file of roles, as"
+      + " Authorization: Bearer TOKEN"),
+    USER(401, "the login has given this request no user: send a credential that it accepts. A login that sets no user"
+      + " must call Authentication.admit"),
+    OPERATOR(403, "this user is no operator: send the secret of the operators or else of the servers, or select the"
+      + " operators among the users in Authentication.login"),
+    RIGHT(403, "the role of this token does not allow this request: see its line in the file of roles"),
+    DIRECT_CONNECTION(403, "a proxy has forwarded this request, but this server demands no credential, so it would be"
+      + " open to all who reach the proxy: give it a secret in option 'security.secretPath'"),
     CERTIFICATE(403, "this route needs a TLS client certificate: make the application's HTTP server demand client"
       + " certificates, and trust only the CAs of option 'security.trustPath', or use a secret instead");
 
@@ -56,8 +68,11 @@ public final class SecretGate implements Handler<RoutingContext> {
   private final Security security;
   private final SecurityOptions options;
   private final Caller caller;
+  /** The router that this gate is mounted on, if that is known. */
+  private final @Nullable Router router;
 
-  private SecretGate(Security security, Caller caller) {
+  private SecretGate(Security security, Caller caller, @Nullable Router router) {
+    this.router = router;
     this.security = security;
     this.options = security.options();
     this.caller = caller;
@@ -65,20 +80,31 @@ public final class SecretGate implements Handler<RoutingContext> {
 
   /** Protects the routes for other servers. */
   public static SecretGate servers(Security security) {
-    return new SecretGate(security, Caller.SERVER);
+    return new SecretGate(security, Caller.SERVER, null);
   }
 
   /**
    * Demands the credential of a client or an operator. {@link RaftRouter} and {@link GroupRouter} do this for their
-   * routes; mount this gate in front of your own routes that need the same protection.
+   * routes; mount this gate in front of your own routes that need the same protection. Of the roles, only an operator
+   * may use those.
    */
   public static SecretGate clients(Security security) {
-    return new SecretGate(security, Caller.CLIENT);
+    return new SecretGate(security, Caller.CLIENT, null);
   }
 
-  /** Protects the routes for operators, if these have their own secrets; mount it after {@link #clients}. */
+  /** As {@link #clients(Security)}, and lets a role reach the library's routes on the router. */
+  static SecretGate clients(Security security, Router router) {
+    return new SecretGate(security, Caller.CLIENT, router);
+  }
+
+  /** Demands those credentials of a client that a login does not replace. */
+  static SecretGate beforeLogin(Security security) {
+    return new SecretGate(security, Caller.VISITOR, null);
+  }
+
+  /** Protects the routes for operators; mount it after {@link #clients}. */
   static SecretGate operators(Security security) {
-    return new SecretGate(security, Caller.OPERATOR);
+    return new SecretGate(security, Caller.OPERATOR, null);
   }
 
   /**
@@ -86,56 +112,38 @@ public final class SecretGate implements Handler<RoutingContext> {
    * does. Mount the routes for servers first, if they use the same router.
    */
   public static void guard(Router router, Security security) {
-    SecretGate clients = clients(security);
-    Predicate<RoutingContext> strangers = context -> !clients.accepts(context);
-    router.putMetadata(STRANGERS, strangers);
-    if (clients.mayReject()) {
-      router.route().handler(clients);
-    }
-    if (!security.options().getOperatorSecretPath().isEmpty()) {
-      SecretGate operators = operators(security);
-      router.route().handler(context -> context.put(OPERATORS, operators).next());
-    }
+    Guard.mount(router, security);
   }
 
   /**
-   * As {@link #guard(Router, Security)}, with a handler that authenticates the clients, and may be asynchronous. They
-   * then do not need the secret of the servers.
+   * As {@link #guard(Router, Security)}, with a {@linkplain Authentication login or a filter}, which may be
+   * asynchronous.
+   *
+   * @throws IllegalArgumentException if there is no clients' secret, and the handler is neither declared nor an {@code
+   *     AuthenticationHandler}; or if there are both a login and roles
    */
   public static void guard(Router router, Security security, Handler<RoutingContext> authentication) {
-    router.putMetadata(AUTHENTICATES, true).route().handler(context -> context.put(AUTHENTICATES, true).next());
-    guard(router, security);
-    // only the handler can tell whether a credential is valid
-    Predicate<RoutingContext> strangers = context -> !hasAuthorization(context);
-    router.putMetadata(STRANGERS, strangers).route().handler(authentication);
-    router.route().handler(SecretGate::afterAuthentication);
+    Guard.mount(router, security, DeclaredHandler.of(authentication));
   }
 
-  /** The handlers of Vert.x pass a CORS preflight on unchecked, and a route without a method would then serve it. */
-  private static void afterAuthentication(RoutingContext context) {
-    if (HttpMethod.OPTIONS.equals(context.request().method()) && context.user() == null
-      && context.request().headers().contains(HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS)) {
-      Statuses.fail(context, new HttpException(401, "a CORS preflight has no credential: to answer it, mount a"
-        + " CorsHandler in front of the authentication, with order(-1)"));
-    } else {
-      PausedBody.proceed(context, context::next);
+  /** True if a request has passed a {@link #guard}, but may not use the routes for operators. */
+  public static boolean lacksOperator(RoutingContext context) {
+    return Guard.hasPassedWithoutOperator(context);
+  }
+
+  /**
+   * Returns the state machine that a route has chosen for an accepted request.
+   *
+   * @param writes true for commands, false for queries
+   * @throws HttpException if the caller's role does not allow that
+   */
+  static ReplicatedMachine permit(RoutingContext context, ReplicatedMachine machine, boolean writes) {
+    if (context.get(ROLE) instanceof CallerRole role && !role.mayUse(Target.groupOf(context), machine.name(), writes)) {
+      throw new HttpException(403, "caller '" + role.name() + "' is no " + (writes ? "writer" : "reader") + " of the"
+        + " state machine " + (machine.name().isEmpty() ? "without a name" : "'" + machine.name() + "'")
+        + ": see its line in the file of roles");
     }
-  }
-
-  /** True if a request has passed a {@link #guard}, but lacks the operator secret that {@code /members} demands. */
-  public static boolean lacksOperatorSecret(RoutingContext context) {
-    return context.get(OPERATORS) instanceof SecretGate operators && !operators.accepts(context);
-  }
-
-  /** True if a {@link #guard} with an authentication handler protects the router. */
-  static boolean authenticates(Router router) {
-    return router.getMetadata(AUTHENTICATES) != null;
-  }
-
-  /** True if the router has a {@link #guard}, and the request lacks the credential for it. */
-  static boolean isStranger(Router router, RoutingContext context) {
-    Predicate<RoutingContext> strangers = router.getMetadata(STRANGERS);
-    return strangers != null && strangers.test(context);
+    return machine;
   }
 
   /** True until the secrets that have admitted an exchange change, which may be before it reaches its route. */
@@ -158,11 +166,19 @@ public final class SecretGate implements Handler<RoutingContext> {
 
   /** True if the request may continue; otherwise it has been answered. */
   boolean allows(RoutingContext context) {
-    Missing missing = missing(context);
+    CallerRole role = role(context);
+    Missing missing = missing(context, role);
     if (missing == Missing.NOTHING) {
+      if (role != null) {
+        // only at the first gate, so that a later handler may narrow the scope
+        if (context.get(ROLE) == null) {
+          IdempotencyKey.scope(context, role.name());
+        }
+        context.put(ROLE, role);
+      }
       return true;
     }
-    if (missing != Missing.CERTIFICATE) {
+    if (missing.status == 401) {
       boolean prompts = caller != Caller.SERVER && BrowserLogin.mayAsk(context);
       context.response().putHeader(HttpHeaderNames.WWW_AUTHENTICATE, prompts ? BrowserLogin.CHALLENGE : Secrets.SCHEME);
     }
@@ -172,35 +188,61 @@ public final class SecretGate implements Handler<RoutingContext> {
 
   /** True if the request has the credential, or none is needed. */
   boolean accepts(RoutingContext context) {
-    return missing(context) == Missing.NOTHING;
+    return missing(context, role(context)) == Missing.NOTHING;
   }
 
-  /** False if the options have no credential for clients or servers, so that a route for this gate would only cost. */
-  private boolean mayReject() {
-    return !options.getSecretPath().isEmpty() || !options.getClientSecretPath().isEmpty() || options.isTls()
-      || options.isRequireClientCertificates();
+  /** True if the request has a secret with which the tool {@code rafty} may be run. */
+  boolean hasSecretOfTool(RoutingContext context) {
+    return has(context, security.secrets()) || has(context, security.operatorSecrets());
   }
 
-  private Missing missing(RoutingContext context) {
+  private @Nullable CallerRole role(RoutingContext context) {
+    return caller == Caller.SERVER || options.getRolesPath().isEmpty() ? null
+      : sent(context).flatMap(security.roles()::find).orElse(null);
+  }
+
+  private Missing missing(RoutingContext context, @Nullable CallerRole role) {
     return switch (caller) {
       case SERVER -> missingForServer(context, AccessRule.demandsCertificatesOfServers(options));
-      case CLIENT -> missingForClient(context);
-      case OPERATOR -> security.operatorSecrets().isEmpty() || has(context, security.operatorSecrets())
-        ? Missing.NOTHING : Missing.OPERATOR_SECRET;
+      case VISITOR -> missingForClient(context, role, true);
+      case CLIENT -> missingForClient(context, role, Guard.hasUser(context));
+      case OPERATOR -> missingForOperator(context, role);
     };
   }
 
-  private Missing missingForClient(RoutingContext context) {
+  private Missing missingForOperator(RoutingContext context, @Nullable CallerRole role) {
+    if (role != null) {
+      return role.isOperator() ? Missing.NOTHING : Missing.RIGHT;
+    } else if (has(context, security.operatorSecrets()) || Guard.hasDeclaredOperator(context)) {
+      return Missing.NOTHING;
+    } else if (!security.operatorSecrets().isEmpty()) {
+      return Missing.OPERATOR_SECRET;
+    }
+    Missing withoutUser = missingForClient(context, null, false);
+    return withoutUser == Missing.USER ? Missing.OPERATOR : withoutUser;
+  }
+
+  private Missing missingForClient(RoutingContext context, @Nullable CallerRole role, boolean isUser) {
     if (options.isRequireClientCertificates() && !hasCertificate(context.request())) {
       return Missing.CERTIFICATE;
+    } else if (role != null) {
+      return role.mayReach(Target.of(router, context)) ? Missing.NOTHING : Missing.RIGHT;
     } else if (has(context, security.clientSecrets()) || has(context, security.operatorSecrets())) {
       return Missing.NOTHING;
-    } else if (!security.clientSecrets().isEmpty()) {
-      return Missing.CLIENT_SECRET;
+    } else if (security.clientSecrets().isEmpty() && has(context, security.secrets())) {
+      return Missing.NOTHING;
+    } else if (AccessRule.hasTokensOfClients(options)) {
+      return options.getRolesPath().isEmpty() ? Missing.CLIENT_SECRET : Missing.TOKEN;
+    } else if (options.isRequireClientCertificates()) {
+      return Missing.NOTHING;
     }
-    Missing asServer = missingForServer(context, AccessRule.sharesCertificatesOfServers(options));
-    return asServer == Missing.NOTHING || options.isRequireClientCertificates() || context.get(AUTHENTICATES) != null
-      ? Missing.NOTHING : asServer;
+    boolean demandsCertificate = AccessRule.sharesCertificatesOfServers(options);
+    if (!isUser && !Guard.isPastLogin(context)) {
+      return missingForServer(context, demandsCertificate);
+    } else if (demandsCertificate && (security.secrets().isEmpty() || options.isInsecure())) {
+      return hasCertificate(context.request()) ? Missing.NOTHING : Missing.CERTIFICATE;
+    }
+    return isUser ? Missing.NOTHING : Missing.USER;
   }
 
   /**
@@ -216,16 +258,27 @@ public final class SecretGate implements Handler<RoutingContext> {
     if (!security.secrets().isEmpty() && !isWaived) {
       return Missing.SERVER_SECRET;
     }
-    return demandsCertificate && !hasCertificate(context.request()) ? Missing.CERTIFICATE : Missing.NOTHING;
+    if (demandsCertificate) {
+      return hasCertificate(context.request()) ? Missing.NOTHING : Missing.CERTIFICATE;
+    }
+    return options.isInsecure() || !isForwarded(context.request()) ? Missing.NOTHING : Missing.DIRECT_CONNECTION;
+  }
+
+  private static boolean isForwarded(HttpServerRequest request) {
+    return OF_PROXIES.stream().anyMatch(request.headers()::contains);
   }
 
   private boolean has(RoutingContext context, Secrets secrets) {
-    return !secrets.isEmpty() && Secrets.bearer(context.request())
-      .or(() -> caller == Caller.SERVER ? Optional.empty() : BrowserLogin.password(context))
-      .filter(secrets::has).isPresent();
+    return !secrets.isEmpty() && sent(context).filter(secrets::has).isPresent();
   }
 
-  private static boolean hasAuthorization(RoutingContext context) {
+  /** The secret or token in a request. */
+  private Optional<String> sent(RoutingContext context) {
+    return Secrets.bearer(context.request())
+      .or(() -> caller == Caller.SERVER ? Optional.empty() : BrowserLogin.password(context));
+  }
+
+  static boolean hasAuthorization(RoutingContext context) {
     return context.request().getHeader(HttpHeaderNames.AUTHORIZATION) != null;
   }
 

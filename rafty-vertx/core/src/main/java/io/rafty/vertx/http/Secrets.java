@@ -11,12 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The secrets in one file. The first one is sent, all are accepted. They never appear in logs. */
 final class Secrets {
 
   static final String SCHEME = "Bearer";
-  private static final int SHORTEST = 32;
+  static final int SHORTEST = 32;
   /** What a file of variables puts around a value. */
   private static final Pattern DRESSED = Pattern.compile("(?:[A-Z_]+=)?([\"']?)(.{" + SHORTEST + ",}?)\\1");
   private static final String VARIABLE = "\\$[{(][A-Z_0-9]+[})]";
@@ -66,6 +67,11 @@ final class Secrets {
   void authorize(RequestOptions request) {
     first().ifPresent(secret -> request.putHeader(HttpHeaderNames.AUTHORIZATION,
       SCHEME + " " + new String(secret, StandardCharsets.US_ASCII)));
+  }
+
+  /** Each secret as it is written, and without quotes and the name of a variable. */
+  Stream<String> spellings() {
+    return Stream.concat(all.stream(), bare.stream()).map(secret -> new String(secret, StandardCharsets.UTF_8));
   }
 
   boolean isEmpty() {

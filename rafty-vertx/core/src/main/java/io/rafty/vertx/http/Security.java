@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.internal.transport.security.AccessRule;
 import io.rafty.vertx.internal.transport.security.KeyCheck;
 import io.rafty.vertx.internal.transport.security.KeyFile;
 import io.vertx.core.Future;
@@ -36,11 +37,11 @@ import java.util.stream.Stream;
 public final class Security {
 
   /** The contents of the files by name, and the secrets and keys in some of them. */
-  private record Material(Map<String, Buffer> files, Secrets servers, Secrets clients, Secrets operators,
+  private record Material(Map<String, Buffer> files, Secrets servers, Secrets clients, Secrets operators, Roles roles,
                           Optional<KeyCertOptions> keys, Optional<TrustOptions> trust) {
 
     private static final Material NONE = new Material(Map.of(), Secrets.NONE, Secrets.NONE, Secrets.NONE,
-      Optional.empty(), Optional.empty());
+      Roles.NONE, Optional.empty(), Optional.empty());
 
     private Buffer of(String path) {
       return files.getOrDefault(path, Buffer.buffer());
@@ -65,7 +66,7 @@ public final class Security {
   /**
    * Reads the files.
    *
-   * @return fails if a file cannot be read, if key and certificate do not match, or if a secret is too short
+   * @return fails if a file cannot be read, if key and certificate do not match, or if a secret or a role is invalid
    */
   public static Future<Security> load(Vertx vertx, SecurityOptions options) {
     Security security = new Security(vertx, options);
@@ -82,7 +83,7 @@ public final class Security {
    * @throws IllegalArgumentException if the options name any, since they would not be applied
    */
   static Security open(Vertx vertx, SecurityOptions options) {
-    if (options.guardsConnections() || !options.getClientSecretPath().isEmpty()
+    if (options.guardsConnections() || AccessRule.hasTokensOfClients(options)
       || !options.getOperatorSecretPath().isEmpty()) {
       throw new IllegalArgumentException("the options refer to keys or secrets, which must be loaded first: call"
         + " Security.load, and pass the result to create");
@@ -129,7 +130,7 @@ public final class Security {
         + " call updateSSLOptions on that server");
     }
     // a new object even for the same files, since keys that the options hold may have changed
-    material = new Material(read.files, read.servers, read.clients, read.operators, read.keys, read.trust);
+    material = new Material(read.files, read.servers, read.clients, read.operators, read.roles, read.keys, read.trust);
     return check().compose(good -> update()).map(true).recover(failure -> {
       material = before;
       return update().transform(restored -> Future.failedFuture(failure));
@@ -204,7 +205,7 @@ public final class Security {
   private Future<Material> read() {
     Stream<String> named = Stream.of(options.getKeyPath(), options.getCertPath(), options.getTrustPath(),
       options.getStorePasswordPath(), options.getSecretPath(), options.getClientSecretPath(),
-      options.getOperatorSecretPath());
+      options.getOperatorSecretPath(), options.getRolesPath());
     List<String> paths = Stream.concat(named.filter(path -> !path.isEmpty()), options.getSsl().getCrlPaths().stream())
       .distinct().toList();
     List<Future<Buffer>> contents = paths.stream().map(path -> vertx.fileSystem().readFile(path)).toList();
@@ -229,8 +230,13 @@ public final class Security {
     Optional<TrustOptions> trust = Optional.of(options.getTrustPath())
       .filter(path -> options.isTls() && options.getTrustOptions().isEmpty())
       .map(path -> file.apply(path).authorities(vertx, password));
-    return new Material(files, secrets(options.getSecretPath(), files), secrets(options.getClientSecretPath(), files),
-      secrets(options.getOperatorSecretPath(), files), keys, trust);
+    Secrets servers = secrets(options.getSecretPath(), files);
+    Secrets clients = secrets(options.getClientSecretPath(), files);
+    Secrets operators = secrets(options.getOperatorSecretPath(), files);
+    String path = options.getRolesPath();
+    Roles roles = path.isEmpty() ? Roles.NONE
+      : Roles.of(path, files.get(path), Stream.of(servers, clients, operators).flatMap(Secrets::spellings).toList());
+    return new Material(files, servers, clients, operators, roles, keys, trust);
   }
 
   private static Secrets secrets(String path, Map<String, Buffer> files) {
@@ -251,6 +257,10 @@ public final class Security {
 
   Secrets operatorSecrets() {
     return material.operators;
+  }
+
+  Roles roles() {
+    return material.roles;
   }
 
   /**

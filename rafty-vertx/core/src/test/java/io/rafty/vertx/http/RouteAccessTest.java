@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.TestTokens;
 import io.rafty.vertx.internal.options.FixedLimits;
 import io.rafty.vertx.internal.transport.exchange.RouteExchange;
 import io.rafty.vertx.internal.transport.security.OpenAccessException;
@@ -22,6 +23,7 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BasicAuthHandler;
 import io.vertx.ext.web.handler.CorsHandler;
 import java.io.IOException;
@@ -53,6 +55,9 @@ class RouteAccessTest {
     HttpMethod.PUT, HttpMethod.PATCH, HttpMethod.DELETE);
   private static final List<String> CONTENT_TYPES =
     List.of("application/json", WireCodec.CONTENT_TYPE, RouteExchange.CONTENT_TYPE);
+  private static final Set<String> FOR_CLIENTS = Set.of("GET /members", "GET /status", "GET /status/cluster",
+    "HEAD /members", "HEAD /status", "HEAD /status/cluster", "GET /periodic-jobs", "HEAD /periodic-jobs",
+    "POST /command", "POST /query");
 
   private final HttpWorld world = new HttpWorld();
   private final StubNode node = new StubNode();
@@ -110,10 +115,7 @@ class RouteAccessTest {
   void theClientSecretOpensOnlyTheRoutesForClients() throws IOException {
     serve(Mounting.SERVERS_FIRST, allSecrets());
 
-    assertEquals(Set.of("GET /members", "GET /status", "GET /status/cluster", "HEAD /members", "HEAD /status",
-      "HEAD /status/cluster", "GET /periodic-jobs", "HEAD /periodic-jobs", "POST /command", "POST /query"),
-      served(CLIENT_SECRET).stream()
-      .map(call -> call.substring(0, call.indexOf(" as "))).collect(Collectors.toSet()));
+    assertEquals(FOR_CLIENTS, routes(served(CLIENT_SECRET)));
   }
 
   @ParameterizedTest
@@ -187,19 +189,66 @@ class RouteAccessTest {
     Security security = await(Security.load(world.vertx, options.getSecurity()));
     RaftRouter routes = RaftRouter.create(world.vertx, node, options, security);
     routes.mountPeers(application);
-    SecretGate.guard(application, security, context -> {
-      if ("Bearer token".equals(context.request().getHeader("Authorization"))) {
-        context.next();
-      } else {
-        context.response().setStatusCode(401).end();
-      }
-    });
+    SecretGate.guard(application, security, Authentication.login(RouteAccessTest::logIn));
     routes.mountClients(application);
     server = world.serve(application);
 
     assertEquals(200, call(HttpMethod.GET, "/status", "application/json", "token").status());
     assertEquals(401, call(HttpMethod.GET, "/status", "application/json", "").status());
     assertEquals(401, call(HttpMethod.POST, "/join", WireCodec.CONTENT_TYPE, "token").status());
+    collectPaths(application, "");
+    assertEquals(FOR_CLIENTS, routes(served("token")));
+  }
+
+  private static void logIn(RoutingContext context) {
+    if ("Bearer token".equals(context.request().getHeader("Authorization"))) {
+      Authentication.admit(context);
+      context.next();
+    } else {
+      context.response().setStatusCode(401).end();
+    }
+  }
+
+  /** Fails for a new route that {@link Target} does not know. */
+  @Test
+  void theOperatorSecretSkipsALoginOnEveryRouteOfTheLibrary() throws IOException {
+    Security security = serve(Mounting.CLIENTS_ONLY, allSecrets());
+    paths.remove("/backup"); // the stub never answers
+    Set<String> withoutLogin = routes(served(OPERATOR_SECRET));
+    application.clear();
+    SecretGate.guard(application, security, Authentication.login(RouteAccessTest::logIn));
+    RaftRouter.create(world.vertx, node, world.options, security).mountClients(application);
+
+    assertEquals(withoutLogin, routes(served(OPERATOR_SECRET)));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SERVERS_FIRST", "SUB_ROUTER", "GROUPS"})
+  void aReaderGetsOnlyTheStatusAndQueries(Mounting mounting) throws IOException {
+    serve(mounting, allSecrets()
+      .setRolesPath(file("roles", TestTokens.line("reports", "reader machine " + GROUP + "/machine"))));
+
+    assertEquals(Set.of("GET /status", "HEAD /status", "POST /query"), routes(served(TestTokens.token("reports")))
+      .stream().map(route -> route.replaceFirst("/raft|/groups/" + GROUP, "")).collect(Collectors.toSet()));
+  }
+
+  @Test
+  void theRouterOfANodeGuardsItsLaterRoutesButNotThoseOfItsParent() throws IOException {
+    Router own = RaftRouter.create(world.vertx, node, world.options, await(Security.load(world.vertx, allSecrets())))
+      .router();
+    application.route("/*").subRouter(own);
+    application.get("/shop").handler(RoutingContext::end);
+    server = world.serve(application);
+    assertEquals(200, call(HttpMethod.GET, "/shop", "text/plain", "").status());
+
+    own.get("/later").handler(RoutingContext::end);
+
+    assertEquals(401, call(HttpMethod.GET, "/later", "text/plain", "").status());
+    assertEquals(200, call(HttpMethod.GET, "/later", "text/plain", CLIENT_SECRET).status());
+  }
+
+  private static Set<String> routes(Set<String> calls) {
+    return calls.stream().map(call -> call.substring(0, call.indexOf(" as "))).collect(Collectors.toSet());
   }
 
   @Test

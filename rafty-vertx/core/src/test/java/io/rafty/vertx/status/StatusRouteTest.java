@@ -89,7 +89,7 @@ class StatusRouteTest {
 
   @Test
   void strangersAreRefused() {
-    await(vertx.deployVerticle(server.authenticate(context -> context.response().setStatusCode(401).end())));
-    assertEquals(401, get().statusCode());
+    await(vertx.deployVerticle(server));
+    assertEquals(401, await(client.get(server.actualPort(), "127.0.0.1", "/status/cluster").send()).statusCode());
   }
 }

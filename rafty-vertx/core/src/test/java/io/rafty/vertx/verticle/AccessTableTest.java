@@ -7,20 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.TestTokens;
+import io.rafty.vertx.http.Authentication;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.internal.transport.security.OpenAccessException;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.verticle.AccessSetup.Caller;
+import io.rafty.vertx.verticle.AccessSetup.Entrance;
 import io.rafty.vertx.verticle.AccessSetup.Hosting;
 import io.rafty.vertx.verticle.AccessSetup.Right;
 import io.rafty.vertx.verticle.AccessSetup.Tls;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpClient;
@@ -38,8 +43,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -53,6 +60,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Starts a server with each combination of hosting and security options, and calls each route with each credential.
  * {@link AccessSetup} says what must happen.
  */
+@ExpectSevere("a route has failed with status 401")
 class AccessTableTest {
 
   private static final String LOOPBACK = "127.0.0.1";
@@ -74,6 +82,7 @@ class AccessTableTest {
 
   private static Vertx vertx;
   private static TestKeys keys;
+  private static TestLogins logins;
   private static Path secrets;
   private static HttpClient plain;
   private static HttpClient withoutCertificate;
@@ -100,6 +109,9 @@ class AccessTableTest {
     for (Caller caller : Caller.values()) {
       Files.writeString(files.resolve(caller.name()), secretOf(caller));
     }
+    Files.writeString(files.resolve("roles"),
+      TestTokens.line("USER", "writer machine " + GROUP + "/machine") + TestTokens.line("ADMIN", "operator"));
+    logins = new TestLogins(vertx);
     plain = client(new HttpClientOptions());
     withoutCertificate = client(new HttpClientOptions().setSsl(true).setTrustOptions(trust()));
     withCertificate = client(new HttpClientOptions().setSsl(true).setTrustOptions(trust()).setKeyCertOptions(key()));
@@ -180,7 +192,7 @@ class AccessTableTest {
         }
         String call = route + " by " + caller;
         admitted.put(call, isAdmitted(setup, route, caller));
-        expected.put(call, setup.admits(caller, route.right, route.path.equals("/own")));
+        expected.put(call, setup.admits(caller, route.right, route.path));
       }
     }
     admitted.forEach((call, result) -> assertEquals(expected.get(call), await(result), call));
@@ -195,7 +207,8 @@ class AccessTableTest {
         request.putHeader("Authorization", "Bearer " + secretOf(caller));
       }
       if (caller.isUser()) {
-        request.putHeader("X-User", "ann");
+        request.putHeader("X-User", caller.name());
+        authorization(setup, caller.name()).ifPresent(value -> request.putHeader("Authorization", value));
       }
       return request.putHeader("Content-Type", route.right == Right.SERVER ? WireCodec.CONTENT_TYPE : "text/plain")
         .exceptionHandler(lost -> { }).send("?")
@@ -205,12 +218,33 @@ class AccessTableTest {
       .recover(failure -> setup.tls() == Tls.NONE ? Future.failedFuture(failure) : Future.succeededFuture(false));
   }
 
-  private static void authenticate(RoutingContext context) {
+  private static Optional<String> authorization(AccessSetup setup, String user) {
+    return switch (setup.entrance()) {
+      case NONE, OPTIONAL_LOGIN, FILTER -> Optional.empty();
+      case JWT, OAUTH2 -> Optional.of(logins.bearer(user));
+      case BASIC -> Optional.of(logins.password(user));
+      case ROLES -> Optional.of("Bearer " + TestTokens.token(user));
+    };
+  }
+
+  private static Optional<Handler<RoutingContext>> handler(AccessSetup setup) {
+    Predicate<RoutingContext> isAdmin = context -> "ADMIN".equals(context.user().subject());
+    return switch (setup.entrance()) {
+      case NONE, ROLES -> Optional.empty();
+      case OPTIONAL_LOGIN -> Optional.of(Authentication.login(AccessTableTest::admitUsers,
+        context -> context.request().getHeader("X-User").equals("ADMIN")));
+      case JWT -> Optional.of(Authentication.login(logins.jwt(), isAdmin));
+      case OAUTH2 -> Optional.of(Authentication.login(logins.oauth2(), isAdmin));
+      case BASIC -> Optional.of(Authentication.login(logins.basic(), isAdmin));
+      case FILTER -> Optional.of(Authentication.filter(AccessTableTest::admitUsers));
+    };
+  }
+
+  private static void admitUsers(RoutingContext context) {
     if (context.request().headers().contains("X-User")) {
-      context.next();
-    } else {
-      context.response().setStatusCode(401).end();
+      Authentication.admit(context);
     }
+    context.next();
   }
 
   private void start(AccessSetup setup) {
@@ -222,7 +256,8 @@ class AccessTableTest {
       .setHeartbeatInterval(1).setRequestTimeout(1);
     if (setup.hosting() == Hosting.GROUPS) {
       RaftGroups groups = RaftGroups.create(options);
-      deploy(setup.handler() ? groups.authenticate(AccessTableTest::authenticate) : groups);
+      handler(setup).ifPresent(groups::authenticate);
+      deploy(groups);
       deploy(withRoutes(groups.verticle(GROUP, ECHO)));
       prefix = "/groups/" + GROUP;
       peerPort = groups::actualPort;
@@ -239,7 +274,8 @@ class AccessTableTest {
       peerPort = serve(setup, peers)::actualPort;
       clientPort = setup.clientPort() ? serve(setup, clients)::actualPort : peerPort;
     }
-    deploy(setup.handler() ? verticle.authenticate(AccessTableTest::authenticate) : verticle);
+    handler(setup).ifPresent(verticle::authenticate);
+    deploy(verticle);
   }
 
   private static RaftVerticle withRoutes(RaftVerticle verticle) {
@@ -264,7 +300,8 @@ class AccessTableTest {
     return security.setRequireCertificates(setup.tls() != Tls.ENCRYPTION_ONLY)
       .setRequireClientCertificates(setup.tls() == Tls.CERTIFICATES_OF_ALL).setInsecure(setup.insecure())
       .setClientPort(setup.clientPort() ? 0 : SecurityOptions.SAME_PORT).setSecretPath(file(setup, Caller.SERVER))
-      .setClientSecretPath(file(setup, Caller.CLIENT)).setOperatorSecretPath(file(setup, Caller.OPERATOR));
+      .setClientSecretPath(file(setup, Caller.CLIENT)).setOperatorSecretPath(file(setup, Caller.OPERATOR))
+      .setRolesPath(setup.entrance() == Entrance.ROLES ? secrets.resolve("roles").toString() : "");
   }
 
   private static String file(AccessSetup setup, Caller owner) {

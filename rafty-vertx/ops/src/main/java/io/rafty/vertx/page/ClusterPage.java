@@ -85,12 +85,12 @@ public final class ClusterPage {
   /**
    * Sets who may change the cluster: transfer the leadership, add and remove servers, take snapshots. By default,
    * nobody may. The predicate is called once for each request, on the context of its connection, after all handlers
-   * that the application has mounted before the page; it must not block. On the node's router, a viewer also needs the
-   * operator secret, if there is one.
+   * that the application has mounted before the page; it must not block. On the node's router, a viewer must also be an
+   * operator, as for {@code /backup}.
    */
   public ClusterPage operators(Predicate<RoutingContext> allowed) {
     Objects.requireNonNull(allowed, "allowed");
-    operators = context -> !SecretGate.lacksOperatorSecret(context) && allowed.test(context);
+    operators = context -> !SecretGate.lacksOperator(context) && allowed.test(context);
     return this;
   }
 

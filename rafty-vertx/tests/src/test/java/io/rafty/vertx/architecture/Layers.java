@@ -134,7 +134,7 @@ final class Layers {
    * listed here may use internals of Vert.x.
    */
   private static final List<Row> CLASSES = List.of(
-    new Row(".http.(IdempotencyKey|SecretGate)", "io.vertx.ext.auth.User"),
+    new Row(".http.IdempotencyKey", "io.vertx.ext.auth.User"),
     // these classes assemble a server from its parts
     new Row(".(RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
     new Row(".RaftNode", ".internal.server.NodeFactory"),

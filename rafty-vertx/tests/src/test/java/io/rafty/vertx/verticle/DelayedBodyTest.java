@@ -17,6 +17,7 @@ import io.rafty.vertx.Waiting;
 import io.rafty.vertx.WrittenLog;
 import io.rafty.vertx.cluster.RaftClusterManager;
 import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.http.Authentication;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
@@ -414,7 +415,9 @@ class DelayedBodyTest {
     return await(Future.<String>future(response -> vertx.runOnContext(start -> clients.get(framing)
       .request(call.method, port, HOST, call.path).compose(request -> {
         request.exceptionHandler(early -> { }).putHeader(DELAY, delay.name()).putHeader("Content-Type", call.type)
-          .putHeader("Authorization", "Bearer " + SECRET).putHeader("X-Rafty", "cluster-page")
+          // the secret would skip the login
+          .putHeader("Authorization", "Bearer " + (call.type.equals(WireCodec.CONTENT_TYPE) ? SECRET : "of-a-user"))
+          .putHeader("X-Rafty", "cluster-page")
           .putHeader(WireVersion.HEADER, Integer.toString(WireVersion.NEWEST));
         if (framing == Framing.LENGTH) {
           request.putHeader("Content-Length", Integer.toString(call.body.length()));
@@ -466,16 +469,23 @@ class DelayedBodyTest {
     vertx.timer(1).onComplete(due -> task.run());
   }
 
+  private Handler<RoutingContext> login() {
+    return Authentication.login(context -> {
+      Authentication.admit(context);
+      delay(context);
+    }, operator -> true);
+  }
+
   private void start(Host host, Consumer<Router> more) {
     switch (host) {
-      case VERTICLE -> deploy(RaftVerticle.create(options, new Echo()).authenticate(this::delay), more);
+      case VERTICLE -> deploy(RaftVerticle.create(options, new Echo()).authenticate(login()), more);
       case MOUNTED -> {
         await(listen());
         deploy(RaftVerticle.create(options.setAddress(HOST + ":" + port + "/raft"), new Echo()).mountOn(application)
-          .authenticate(this::delay), more);
+          .authenticate(login()), more);
       }
       case GROUP -> {
-        RaftGroups groups = RaftGroups.create(options).authenticate(this::delay);
+        RaftGroups groups = RaftGroups.create(options).authenticate(login());
         await(vertx.deployVerticle(groups));
         deploy(groups.verticle(GROUP, new Echo()), more);
       }

@@ -19,6 +19,7 @@ import io.rafty.vertx.TypedStateMachine;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
+import io.rafty.vertx.http.Authentication;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.http.Security;
 import io.rafty.vertx.message.RequestVote;
@@ -304,20 +305,22 @@ class GuardedClusterTest {
   @Test
   void aHandlerOfTheApplicationAuthenticatesItsClients() {
     RaftVerticle open = RaftVerticle.create(single("open"), TypedStateMachine.create(Codec.text(), Codec.text(),
-      text -> text)).authenticate(context -> context.fail(403));
+      text -> text)).authenticate(Authentication.login(context -> context.fail(403)));
     Throwable refused = failure(cluster.vertx.deployVerticle(open));
     assertTrue(refused.getMessage().contains("clientPort"), refused::getMessage);
-    failure(cluster.vertx.deployVerticle(RaftGroups.create(single("open")).authenticate(context -> context.fail(403))));
+    failure(cluster.vertx.deployVerticle(RaftGroups.create(single("open"))
+      .authenticate(Authentication.login(context -> context.fail(403)))));
 
     RaftOptions options = single("apart").setSecurity(new SecurityOptions().setClientPort(0));
     RaftVerticle apart = RaftVerticle.create(options, TypedStateMachine.create(Codec.text(), Codec.text(),
-      text -> text)).authenticate(context -> {
+      text -> text)).authenticate(Authentication.login(context -> {
         if (context.request().getHeader("X-Who") == null) {
           context.response().setStatusCode(403).end();
         } else {
+          Authentication.admit(context);
           context.next();
         }
-      }).routes((router, node) -> router.get("/mine").handler(context -> context.end("mine")));
+      })).routes((router, node) -> router.get("/mine").handler(context -> context.end("mine")));
     await(cluster.vertx.deployVerticle(apart));
     assertFalse(apart.actualPort() == apart.actualClientPort());
     for (String path : List.of("/status", "/members", "/mine")) {

@@ -15,10 +15,12 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.TestTokens;
 import io.rafty.vertx.WrittenLog;
 import io.rafty.vertx.cluster.RaftClusterManager;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.http.Authentication;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.Security;
@@ -94,6 +96,10 @@ class HostingTest {
     new Row("security.operatorSecretPath",
       (server, options) -> options.getSecurity().setOperatorSecretPath(server.write("operator", "o".repeat(40))),
       server -> server.status(server.get("/backup")) == 401),
+    new Row("security.rolesPath", (server, options) -> options.getSecurity()
+      .setRolesPath(server.write("roles", TestTokens.line("admin", "operator"))),
+      server -> server.status(server.get("/status")
+        .putHeader("Authorization", "Bearer " + TestTokens.token("admin"))) == 200),
     new Row("security.reloadInterval", (server, options) -> options.getSecurity().setReloadInterval(10), server -> {
       server.write("client", "n".repeat(40));
       return server.eventually(() -> server.status(server.get("/status")) == 401);
@@ -360,7 +366,7 @@ class HostingTest {
           RaftVerticle.create(new RaftOptions(server.options).setSecurity(new SecurityOptions()), new Journal()),
           RaftVerticle.create(new RaftOptions(server.options)
             .setSecurity(new SecurityOptions().setClientPort(1).setInsecure(true)), new Journal())
-            .authenticate(RoutingContext::next))
+            .authenticate(Authentication.login(RoutingContext::next)))
         .forEach(wrong -> assertThrows(IllegalArgumentException.class,
           () -> server.vertx.deployVerticle(wrong.mountOn(router)).await()));
       assertEquals(List.of(), router.getRoutes());

@@ -80,7 +80,7 @@ public final class EmbeddedNodeHost implements NodeHost {
 
   /**
    * True if the routes for clients should be mounted. A single router is often public, so these routes are mounted on
-   * it only with a secret or an auth handler.
+   * it only with a secret, roles or an auth handler.
    */
   @Override
   public boolean servesClients(boolean authenticates) {
@@ -88,7 +88,7 @@ public final class EmbeddedNodeHost implements NodeHost {
     if (!oneRouter) {
       return true;
     }
-    boolean hasClientSecret = !rules.getClientSecretPath().isEmpty();
+    boolean hasClientSecret = AccessRule.hasTokensOfClients(rules);
     // on one port, every client has a certificate that would pass for a server's certificate, so an auth handler alone
     // is not enough
     boolean guardsPeers = !rules.getSecretPath().isEmpty() || (rules.isTls() && rules.isRequireCertificates()
@@ -98,7 +98,8 @@ public final class EmbeddedNodeHost implements NodeHost {
         + " which use the same router: set option 'security.secretPath', or pass two routers to mountOn");
     } else if (!authenticates && !hasClientSecret && !rules.getOperatorSecretPath().isEmpty()) {
       throw new IllegalArgumentException("option 'security.operatorSecretPath' is allowed on one router only with"
-        + " 'security.clientSecretPath' or authenticate: otherwise the routes for operators are not mounted");
+        + " 'security.clientSecretPath', 'security.rolesPath' or authenticate: otherwise the routes for operators are"
+        + " not mounted");
     }
     return authenticates || hasClientSecret;
   }

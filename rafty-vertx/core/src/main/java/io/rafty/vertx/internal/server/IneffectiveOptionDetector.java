@@ -19,7 +19,7 @@ public final class IneffectiveOptionDetector {
   /** These options configure a port that the library opens. */
   private static final List<String> OF_PORTS = List.of("clientHost", "maxHeaderBytes", "maxConnections", "idleTimeout");
   private static final List<String> OF_ROUTES = List.of("keyPath", "secretPath", "clientSecretPath",
-    "operatorSecretPath", "reloadInterval");
+    "operatorSecretPath", "rolesPath", "reloadInterval");
   /**
    * The options that a group inherits from its server. The nodeId is not listed, because the options of a group must
    * have some id.

@@ -50,14 +50,14 @@ public interface NodeHost {
   /**
    * Prepares the server for one node, on the current context. Fails if strangers could use the node's routes.
    *
-   * @param authenticates true if a handler of the application protects the routes for clients
+   * @param authenticates true if a login protects the routes for clients
    */
   Future<NodeResources> open(Vertx vertx, boolean authenticates);
 
   /**
    * Whether the routes for clients and operators are mounted. Throws if that would be unsafe.
    *
-   * @param authenticates true if a handler of the application protects these routes
+   * @param authenticates true if a login or a filter is in front of these routes
    */
   default boolean servesClients(boolean authenticates) {
     return true;

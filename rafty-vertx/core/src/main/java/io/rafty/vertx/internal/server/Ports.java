@@ -16,12 +16,11 @@ import io.rafty.vertx.internal.options.Addresses;
 import io.rafty.vertx.internal.options.HostNames;
 import io.rafty.vertx.internal.transport.link.PeerLimits;
 import io.rafty.vertx.internal.transport.security.AccessRule;
+import io.rafty.vertx.internal.transport.security.DeclaredHandler;
 import io.rafty.vertx.internal.transport.security.OpenAccessException;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.ext.web.RoutingContext;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.Set;
@@ -64,9 +63,9 @@ public final class Ports {
   /**
    * Listens on the current context, without any routes yet.
    *
-   * @param authenticates true if a handler of the application will be in front of the routes for clients
+   * @param authenticates true if a login will be in front of the routes for clients
    * @return the options with the actual port. Fails with {@link OpenAccessException} if routes would need no credential
-   *     beyond the loopback
+   *     beyond the loopback, or behind a proxy
    */
   public Future<RaftOptions> open(Vertx onVertx, boolean authenticates) {
     vertx = onVertx;
@@ -87,7 +86,10 @@ public final class Ports {
   }
 
   private Future<Void> refuseIfExposed(ServerPort listening, boolean exposed) {
-    if (!exposed || listening.host().equals(RaftOptions.DEFAULT_HOST)) {
+    if (exposed && !limits.getHostNames().isEmpty()) {
+      return Future.failedFuture(AccessRule.refusal(options,
+        "it as " + String.join(" or ", limits.getHostNames()) + " (option 'security.hostNames')"));
+    } else if (!exposed || listening.host().equals(RaftOptions.DEFAULT_HOST)) {
       return Future.succeededFuture();
     }
     return NameResolver.create(vertx).lookUp(listening.host(), false)
@@ -154,10 +156,17 @@ public final class Ports {
    * Mounts the routes of a server with groups. They demand their credentials themselves, and each group guards its own
    * routes, since it may have its own authentication handler.
    */
-  public void mount(GroupRouter groups, Optional<Handler<RoutingContext>> authentication) {
+  public void mount(GroupRouter groups, Optional<DeclaredHandler> authentication) {
     groups.mountPeers(routers.peers());
     routers.clients().route().handler(BrowserGate.hosts(options));
-    authentication.ifPresent(handler -> SecretGate.guard(routers.clients(), security(), handler));
+    authentication.ifPresent(handler -> {
+      if (handler.isLogin()) {
+        SecretGate.guard(routers.clients(), security(), handler);
+      } else {
+        // a guard would reject the users of a group's own login
+        routers.clients().route().handler(handler);
+      }
+    });
     groups.mountClients(routers.clients());
   }
 

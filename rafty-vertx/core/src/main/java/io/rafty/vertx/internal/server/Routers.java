@@ -9,7 +9,7 @@ import io.rafty.vertx.http.Security;
 import io.rafty.vertx.http.Statuses;
 import io.rafty.vertx.internal.node.Env;
 import io.rafty.vertx.internal.transport.security.AccessRule;
-import io.vertx.core.Handler;
+import io.rafty.vertx.internal.transport.security.DeclaredHandler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
@@ -46,7 +46,7 @@ public record Routers(Router peers, Router clients) {
    * Mounts the checks for clients. Mount the routes for servers first: with one port for all, these checks would
    * otherwise reject servers.
    */
-  public void guard(RaftOptions options, Security security, Optional<Handler<RoutingContext>> authentication) {
+  public void guard(RaftOptions options, Security security, Optional<DeclaredHandler> authentication) {
     clients.route().handler(BrowserGate.hosts(options));
     authentication.ifPresentOrElse(handler -> SecretGate.guard(clients, security, handler),
       () -> SecretGate.guard(clients, security));

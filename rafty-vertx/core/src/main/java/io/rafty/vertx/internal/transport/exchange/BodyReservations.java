@@ -89,7 +89,7 @@ public final class BodyReservations implements Handler<RoutingContext> {
   }
 
   /** The length of the part of the path that belongs to the parent routers, without its last slash. */
-  static int mountPointLength(RoutingContext context) {
+  public static int mountPointLength(RoutingContext context) {
     String mountPoint = context.mountPoint();
     return mountPoint == null ? 0 : mountPoint.length() - (mountPoint.endsWith("/") ? 1 : 0);
   }

@@ -24,11 +24,16 @@ public final class AccessRule {
    * The same for the routes of clients. Without a credential of their own, clients need that of the servers. The
    * servers' certificates do not protect a separate client port.
    *
-   * @param authenticates true if a handler of the application is in front of these routes
+   * @param authenticates true if a login is in front of these routes
    */
   public static boolean exposesClients(SecurityOptions options, boolean authenticates) {
-    return !authenticates && options.getClientSecretPath().isEmpty() && !options.isRequireClientCertificates()
+    return !authenticates && !hasTokensOfClients(options) && !options.isRequireClientCertificates()
       && !hasSecretOrWaiver(options) && !sharesCertificatesOfServers(options);
+  }
+
+  /** True if clients have a secret of their own, or the tokens of roles. */
+  public static boolean hasTokensOfClients(SecurityOptions options) {
+    return !options.getClientSecretPath().isEmpty() || !options.getRolesPath().isEmpty();
   }
 
   private static boolean hasSecretOrWaiver(SecurityOptions options) {

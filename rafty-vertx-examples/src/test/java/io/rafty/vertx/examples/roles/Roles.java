@@ -1,5 +1,6 @@
 package io.rafty.vertx.examples.roles;
 
+import io.rafty.vertx.http.Authentication;
 import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.Statuses;
 import io.vertx.core.Handler;
@@ -45,6 +46,7 @@ record Roles(Map<String, Role> byDigest) implements Handler<RoutingContext> {
       Statuses.fail(context, new HttpException(401, "send a known token, as Authorization: Bearer TOKEN"));
     } else if (Routes.hasUtf8Path(context)) { // responds with 400 if the path cannot be decoded
       if (role.allows(context)) {
+        Authentication.admit(context); // added by the upgrade step
         context.next();
       } else {
         Statuses.fail(context, new HttpException(403, "the role of this token does not allow this request"));

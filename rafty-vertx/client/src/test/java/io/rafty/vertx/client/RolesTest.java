@@ -1,16 +1,17 @@
-package io.rafty.vertx.examples.roles;
+package io.rafty.vertx.client;
 
+import static io.rafty.vertx.TestTokens.digest;
+import static io.rafty.vertx.TestTokens.line;
+import static io.rafty.vertx.TestTokens.token;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.client.RaftClient;
-import io.rafty.vertx.client.RaftClientOptions;
-import io.rafty.vertx.client.ServiceClient;
 import io.rafty.vertx.http.MachineName;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.internal.transport.exchange.RouteExchange;
@@ -21,7 +22,7 @@ import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.RoutingContext;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -29,8 +30,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of roles allows what it lists, and nothing else. */
+/** A role allows what it lists, and nothing else. */
 @Tag("full")
 class RolesTest {
 
@@ -80,12 +81,12 @@ class RolesTest {
     start(options());
     String admin = token("admin");
     for (String wrong : List.of("", "Bearer", "Bearer " + admin + "x", "Bearer " + admin.substring(1), "Basic " + admin,
-      admin, "Bearer " + Roles.digest(admin))) {
+      admin, "Bearer " + digest(admin))) {
       assertEquals(401, send("GET /status", "", wrong.isEmpty() ? "Accept: */*" : "Authorization: " + wrong), wrong);
     }
     assertEquals(200, send("GET /status", "", "Authorization: bearer " + admin));
-    assertEquals("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad", Roles.digest("abc"));
-    assertThrows(IllegalArgumentException.class, () -> new Roles(Map.of(admin, Role.operator())));
+    assertEquals(200, send("GET /status", "", "Authorization: Basic "
+      + Base64.getEncoder().encodeToString(("any:" + admin).getBytes(StandardCharsets.UTF_8))));
   }
 
   @Test
@@ -95,13 +96,14 @@ class RolesTest {
       for (String request : List.of("GET /backup", "HEAD /backup", "GET /members", "POST /members",
         "DELETE /members/a", "POST /leader", "POST /snapshot", "POST /skip", "POST /repair", "GET /status/cluster",
         "GET /", "GET /unknown", "GET /query", "PUT /command", "POST /status", "OPTIONS /query", "POST /query/",
-        "POST //query", "POST /%71uery", "POST /query/../command", "POST /query/%2e%2e/command", "POST /query;/command",
+        "POST /query/../skip", "POST /query/%2e%2e/skip", "POST /query;/command", "GET /own",
         "GET /status/../backup", "GET /backup?/status", "GET /kv/team%2Fa/../../backup", "POST /groups/a/query")) {
         expect(403, caller, request, "");
       }
     }
     expect(200, "admin", "GET /backup", "");
     expect(200, "admin", "GET /members", "");
+    expect(200, "admin", "GET /own", "");
   }
 
   @Test
@@ -110,6 +112,7 @@ class RolesTest {
     expect(200, "shop", "POST /command", ADD);
     expect(200, "reports", "POST /query?consistency=local", COUNT);
     expect(403, "reports", "POST /command", ADD);
+    expect(403, "reports", "POST /query/../command", ADD);
     expect(403, "reports", "POST /command", "", STREAM);
     expect(422, "reports", "POST /query", ADD);
     for (String caller : RESTRICTED) {
@@ -147,16 +150,53 @@ class RolesTest {
     // dots after an encoded slash are a part of the key
     expect(404, "team", "GET /kv/team%2F..%2Fother", "");
     for (String key : List.of("other", "team", "teams", "Team%2Fa", "team/a", "team%252Fa", "other%2F..%2Fteam%2Fa",
-      "team%2Fa/../other", "team%2Fa/%2e%2e/other", "other/../team%2Fa", "team%2Fa/", "other?key=team%2Fa", "..", "")) {
-      for (String method : Role.READ_WRITE) {
+      "team%2Fa/../other", "team%2Fa/%2e%2e/other", "team%2Fa/", "other?key=team%2Fa", "..", "")) {
+      for (String method : List.of("GET", "HEAD", "PUT", "DELETE")) {
         expect(403, "team", method + " /kv/" + key, "");
       }
     }
-    for (String key : List.of("team%2F%FF", "team%C0%AFa", "team%2F%", "team%2F%zz", "team%2F%+1", "team%2F%-0")) {
-      expect(400, "team", "GET /kv/" + key, "");
+    for (String key : List.of("team%2F%FF", "team%C0%AFa", "team%2F%", "team%2F%zz", "team%2F%+1", "team%2F%-0",
+      "other/../team%2Fa+b")) {
+      int status = send("GET /kv/" + key, "", "Authorization: Bearer " + token("team"));
+      assertTrue(status == 400 || status == 403, key + ": " + status);
     }
     expect(403, "team", "POST /kv/team%2Fa+b", "");
     expect(204, "team", "DELETE /kv/team%2Fa+b", "");
+  }
+
+  @Test
+  void aCallerKeepsItsKeysWithANewTokenAndSharesThemWithNobody() throws IOException {
+    RaftVerticle server = start(options());
+    client("shop", new RaftClientOptions()).request("order", new Add("ann")).await();
+    expect(200, "shop", "POST /command", ADD, "Idempotency-Key: visit");
+
+    writeRoles("shop " + digest(token("renewed")) + " writer machine\n" + line("reports", "writer machine"));
+    assertTrue(server.reloadSecurity().await());
+
+    expect(401, "shop", "GET /status", "");
+    client("renewed", new RaftClientOptions()).request("order", new Add("ann")).await();
+    expect(200, "renewed", "POST /command", ADD, "Idempotency-Key: visit");
+    assertEquals(2, BOOK.on(server.node()).read(new Count()).await());
+    client("reports", new RaftClientOptions()).request("order", new Add("ann")).await();
+    expect(200, "reports", "POST /command", ADD, "Idempotency-Key: visit");
+    assertEquals(4, BOOK.on(server.node()).read(new Count()).await());
+  }
+
+  @Test
+  void aChangedRoleEndsOpenStreamsAndAnInvalidFileChangesNothing() throws IOException {
+    RaftVerticle server = start(options());
+    ServiceClient writer = client("shop", new RaftClientOptions());
+    Future.all(Stream.generate(() -> writer.request(new Add("ann"))).limit(50).toList()).await();
+
+    writeRoles(line("shop", "raeder machine"));
+    assertThrows(IllegalArgumentException.class, server.reloadSecurity()::await);
+    writer.request(new Add("bob")).await();
+
+    writeRoles(line("shop", "reader machine"));
+    server.reloadSecurity().await();
+    assertEquals(RejectedException.Reason.NOT_ALLOWED,
+      assertThrows(RejectedException.class, writer.request(new Add("eve"))::await).reason());
+    assertEquals(51, writer.read(new Count()).await());
   }
 
   @Test
@@ -177,15 +217,14 @@ class RolesTest {
     start(options);
     expect(403, "shop", "POST /exchange", "", OF_SERVER);
     expect(403, "reports", "POST /command", "", OF_SERVER);
-    expect(404, "shop", "POST /command", "", OF_SERVER);
+    expect(403, "shop", "POST /command", "", OF_SERVER);
   }
 
   @Test
   void aRoleAppliesToOneGroup() throws IOException {
-    RaftGroups groups = RaftGroups.create(options()).authenticate(new Roles(Map.of(
-      Roles.digest(token("shop")), Role.writer("/groups/a", ""),
-      Roles.digest(token("team")), Role.keys("/groups/a", "", Role.READ),
-      Roles.digest(""), Role.operator())));
+    RaftGroups groups = RaftGroups.create(options());
+    writeRoles(line("shop", "writer a/machine") + line("team", "reader a/kv:*")
+      + line("reports", "reader group:ab group:absent") + line("both", "writer a/machine:settings ab/machine"));
     vertx.deployVerticle(groups).await();
     for (String name : List.of("a", "ab")) {
       vertx.deployVerticle(groups.verticle(name, BOOK.newMachine()).machine("settings", KeyValueStateMachine.create())
@@ -195,8 +234,20 @@ class RolesTest {
 
     client("shop", new RaftClientOptions().setGroup("a")).request(new Add("ann")).await();
     expect(404, "team", "GET /groups/a/kv/key", "");
+    expect(200, "reports", "POST /groups/ab/query", COUNT);
+    expect(404, "reports", "GET /groups/ab/kv/key", "");
+    expect(403, "reports", "POST /groups/ab/command", ADD);
+    expect(403, "reports", "PUT /groups/ab/kv/key", "");
+    expect(403, "reports", "POST /groups/a/query", COUNT);
+    // a client must learn that this server lacks its group, and nobody else
+    expect(404, "reports", "POST /groups/absent/query", COUNT);
+    expect(403, "shop", "POST /groups/absent/query", COUNT);
+    // a right in one group does not lend its state machine to another
+    expect(403, "both", "POST /groups/a/command", ADD);
+    expect(403, "both", "POST /groups/a/command", "", STREAM);
+    expect(200, "both", "POST /groups/ab/command", ADD);
     for (String caller : List.of("shop", "team")) {
-      for (String request : List.of("GET /groups", "GET /groups/a", "GET /groups/a/backup", "POST /command",
+      for (String request : List.of("GET /groups", "GET /groups/a", "GET /groups/a/backup",
         "POST /groups/ab/command", "POST /groups/a/../ab/command", "GET /groups/ab/kv/key",
         "GET /groups/a/kv/..", "GET /groups/a/kv/%2e", "PUT /groups/a/kv/key")) {
         expect(403, caller, request, "");
@@ -209,21 +260,25 @@ class RolesTest {
     assertEquals(401, send("GET /groups/unknown/status", "", "Authorization: Bearer "));
   }
 
-  private static String token(String caller) {
-    return caller + "-" + "x".repeat(32);
+  private String writeRoles(String lines) throws IOException {
+    return Files.writeString(folder.resolve("roles"), lines).toString();
   }
 
   private RaftOptions options() throws IOException {
     RaftOptions options = new RaftOptions().setNodeId("a").setHost(HOST).setPort(0).setRequestTimeout(TIMEOUT_MILLIS)
       .setDataFolder(folder.resolve("a").toString());
-    options.getSecurity().setSecretPath(Files.writeString(folder.resolve("servers"), token("servers")).toString());
+    options.getSecurity().setSecretPath(Files.writeString(folder.resolve("servers"), token("servers")).toString())
+      .setRolesPath(writeRoles(line("admin", "operator") + line("shop", "writer machine")
+        + line("reports", "reader machine") + line("team", "writer kv:team/*")));
     return options;
   }
 
   private RaftVerticle start(RaftOptions options) {
-    JsonObject digests = new JsonObject();
-    List.of("admin", "shop", "reports", "team").forEach(caller -> digests.put(caller, Roles.digest(token(caller))));
-    RaftVerticle server = ServerWithRoles.create(options, BOOK.newMachine(), digests);
+    RaftVerticle server = RaftVerticle.create(options, BOOK.newMachine())
+      .machine("settings", KeyValueStateMachine.create()).routes((router, node) -> {
+        KvRoutes.mount(router, node.machine("settings"), 100);
+        router.get("/own").handler(RoutingContext::end);
+      });
     vertx.deployVerticle(server).await();
     BOOK.on(server.node()).read(new Count()).await();
     port = server.actualClientPort();

@@ -1,2 +1,0 @@
-/** Roles for the callers of a server, as a handler for {@code authenticate}. */
-package io.rafty.vertx.examples.roles;
