@@ -41,6 +41,8 @@ cpu: 500m
 # With true, only the entry servers is used. Helm recognizes a Secret that lacks the other two by itself, but only if it
 # exists already, and never for "helm template" or Argo CD.
 singleSecret: false
+# With true, the entry roles of authSecret is the file of roles. See "Give callers roles" in the manual.
+# roles: false
 # With true, servers accept callers without the secret in the entry servers. See "Close an open cluster" in the manual.
 insecure: false
 

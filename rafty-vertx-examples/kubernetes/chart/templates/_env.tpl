@@ -27,6 +27,9 @@ The chart's own variables of a server. Write each variable that "rafty.check" al
 {{- else if .Values.authSecret }}
 - {name: RAFTY_SECRETS_FOLDER, value: /secrets}
 {{- end }}
+{{- if .Values.roles }}
+- {name: RAFTY_ROLES_FILE, value: /secrets/roles}
+{{- end }}
 {{- if .Values.insecure }}
 - {name: RAFTY_INSECURE, value: "true"}
 {{- end }}

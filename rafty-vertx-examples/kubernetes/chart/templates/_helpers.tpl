@@ -22,7 +22,7 @@
 {{- end }}
 {{- end }}
 {{- range .Values.env }}
-{{- if regexMatch "^(RAFTY_(ID|ADDRESS|PEERS|DATA|PORT|CLIENT_PORT|WEB_PORT|TLS|SECRETS_FOLDER|SERVER_SECRET_FILE|INSECURE)|MAINTENANCE|DOMAIN|NAMESPACE)$" (toString .name) }}
+{{- if regexMatch "^(RAFTY_(ID|ADDRESS|PEERS|DATA|PORT|CLIENT_PORT|WEB_PORT|TLS|SECRETS_FOLDER|SERVER_SECRET_FILE|ROLES_FILE|INSECURE)|MAINTENANCE|DOMAIN|NAMESPACE)$" (toString .name) }}
 {{- fail (printf "env sets %s, which the chart sets itself: remove it from env" .name) }}
 {{- end }}
 {{- end }}

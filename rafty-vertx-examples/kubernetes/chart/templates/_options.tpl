@@ -33,7 +33,7 @@
 {{- fail (printf "options sets %s, which the chart sets itself: remove it from options%s" $name (empty $instead | ternary "" (print ", and use " $instead))) }}
 {{- end }}
 {{- end }}
-{{- range $name, $instead := dict "clientPort" "ports.clients" "keyPath" "tlsSecret" "certPath" "tlsSecret" "trustPath" "tlsSecret" "storePasswordPath" "tlsSecret" "secretPath" "authSecret" "clientSecretPath" "authSecret" "operatorSecretPath" "authSecret" "insecure" "the value insecure" }}
+{{- range $name, $instead := dict "clientPort" "ports.clients" "keyPath" "tlsSecret" "certPath" "tlsSecret" "trustPath" "tlsSecret" "storePasswordPath" "tlsSecret" "secretPath" "authSecret" "clientSecretPath" "authSecret" "operatorSecretPath" "authSecret" "rolesPath" "the value roles" "insecure" "the value insecure" }}
 {{- if hasKey $security $name }}
 {{- fail (printf "options sets security.%s, which the chart sets itself: remove it from options, and use %s" $name $instead) }}
 {{- end }}

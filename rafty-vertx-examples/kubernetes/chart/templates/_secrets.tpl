@@ -49,6 +49,12 @@ not exist passes, because a parent chart or cert-manager may be about to create 
 {{- fail (printf "authSecret is not set, so anyone who reaches a server would control the cluster. Create a secret:\n\n  openssl rand -hex 32 | kubectl -n %s create secret generic %s --from-file=servers=/dev/stdin\n\nThen add --set authSecret=%s, and for \"helm template\" or Argo CD also --set singleSecret=true. A cluster that runs without a secret first needs --set insecure=true too: see \"Close an open cluster\" in the manual. To run without a secret, set only insecure=true" .Release.Namespace $secret $secret) }}
 {{- end }}
 {{- $auth := include "rafty.isSingleSecret" . | empty | ternary (list "servers" "clients" "operators") (list "servers") }}
+{{- if .Values.roles }}
+{{- if not .Values.authSecret }}
+{{- fail "roles is true, but authSecret is not set: name a Secret with the entries servers and roles in authSecret" }}
+{{- end }}
+{{- $auth = append $auth "roles" }}
+{{- end }}
 {{- $tls := include "rafty.tlsEntries" . | fromJson | values | default (list "key.pem" "cert.pem" "ca.pem") }}
 {{- range $value, $needed := dict "tlsSecret" $tls "authSecret" $auth }}
 {{- with $found := include "rafty.entriesOf" (list $ $value) | fromJsonArray }}

@@ -99,7 +99,7 @@ Rejects an upgrade that would harm the installed servers. The values that are no
 
 {{- /* "helm upgrade --set" forgets all earlier values. These are absent from values.yaml, so that this shows. */}}
 {{- $replicas := int (include "rafty.replicas" $) }}
-{{- $inUse := dict "replicas" (ne (int .replicas) $replicas) "tlsSecret" .env.RAFTY_TLS "authSecret" (or .env.RAFTY_SECRETS_FOLDER .env.RAFTY_SERVER_SECRET_FILE) "maintenance" .env.MAINTENANCE }}
+{{- $inUse := dict "replicas" (ne (int .replicas) $replicas) "tlsSecret" .env.RAFTY_TLS "authSecret" (or .env.RAFTY_SECRETS_FOLDER .env.RAFTY_SERVER_SECRET_FILE) "roles" .env.RAFTY_ROLES_FILE "maintenance" .env.MAINTENANCE }}
 {{- $_ := set $inUse "memory" (gt (include "rafty.bytes" .memory | int64) (include "rafty.memory" $ | include "rafty.bytes" | int64)) }}
 {{- range .record.inUse }}
 {{- $_ := set $inUse . true }}

@@ -81,6 +81,20 @@ class ChartSecretsTest {
   }
 
   @Test
+  void theRolesAreAnEntryOfTheSecretAndAreNotForgotten() throws IOException {
+    assertTrue(chart.rejection("roles=true").contains("has no entry roles"));
+    assertTrue(chart.rejection("roles=true,insecure=true").contains("authSecret is not set"));
+
+    chart.putSecret("s", "servers roles");
+    SecurityOptions security = RaftEnvironment.of(variables(chart.apply("authSecret=s,roles=true"))).options()
+      .getSecurity();
+
+    assertEquals(List.of("/secrets/servers", "/secrets/roles"),
+      List.of(security.getSecretPath(), security.getRolesPath()));
+    assertTrue(chart.rejection("authSecret=s").contains("would reset roles:"));
+  }
+
+  @Test
   void aSingleSecretStaysSoWhileItIsMissing() throws IOException {
     Map<String, String> before = variables(chart.apply("authSecret=usual"));
     chart.put("Secret usual", new JsonObject());
