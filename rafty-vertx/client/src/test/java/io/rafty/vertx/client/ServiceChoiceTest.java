@@ -19,6 +19,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.TypedStateMachine;
 import io.rafty.vertx.Waiting;
+import io.rafty.vertx.http.Authentication;
 import io.rafty.vertx.http.MachineName;
 import io.rafty.vertx.internal.transport.exchange.RouteExchange;
 import io.rafty.vertx.kv.KeyValueStateMachine;
@@ -207,6 +208,28 @@ class ServiceChoiceTest {
       assertEquals(round, await(client.service(ROUTES).request(new Add("route"))));
     }
     assertTrue(streams.contains("/command twin"), streams::toString);
+  }
+
+  @Test
+  void aServiceNameDoesNotBypassAHandlerThatGrantsRightsByStateMachine() {
+    RaftVerticle server = RaftVerticle.create(options("a"), ROUTES.newMachine()).log(InMemoryLog.create())
+      .machine("backends", BACKENDS.newMachine()).machine("twin", TWIN.newMachine())
+      .authenticate(Authentication.login(context -> {
+        if ("backends".equals(context.request().getHeader(MachineName.HEADER))) {
+          context.fail(403);
+        } else {
+          Authentication.admit(context);
+          context.next();
+        }
+      }));
+    await(vertx.deployVerticle(server));
+    RaftClient client = client(server);
+
+    assertEquals(1, await(client.service(ROUTES).request(new Add("route"))));
+    assertEquals(1, await(client.machine("twin").service(TWIN).request(new Add("twin"))));
+    assertRefused(client.service(BACKENDS).request(new Add("x")), "select machine(\"backends\")");
+    assertRefused(client.service(BACKENDS).read(new All()), "select machine(\"backends\")");
+    assertEquals(List.of(), await(BACKENDS.on(server.node()).read(new All())));
   }
 
   @Test

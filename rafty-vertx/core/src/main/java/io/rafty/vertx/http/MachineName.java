@@ -21,7 +21,8 @@ public final class MachineName {
 
   /**
    * The header with the URL-encoded name of a service. The request reaches only a state machine that runs this service.
-   * Without {@value #HEADER}, that may be a named one, so code that grants access by that header must check both.
+   * Without {@value #HEADER}, that may be a named one, so a proxy that grants access by that header must remove this
+   * one. A custom handler in {@code authenticate} need not: behind it, only {@value #HEADER} selects a state machine.
    */
   public static final String SERVICE_HEADER = "X-Raft-Service";
 
@@ -52,6 +53,11 @@ public final class MachineName {
       throw new RejectedException(Reason.NOT_LEADER, "this server is a witness, and does not know which state machine"
         + " runs the service: ask another server");
     }
-    return found.orElse(selected);
+    ReplicatedMachine chosen = found.orElse(selected);
+    if (!chosen.name().equals(selected.name()) && Guard.isPastCustomHandler(context)) {
+      throw new RejectedException(Reason.MALFORMED, "the service does not run in the unnamed state machine, and this"
+        + " server may have checked your rights only for that one: select machine(\"" + chosen.name() + "\")");
+    }
+    return chosen;
   }
 }

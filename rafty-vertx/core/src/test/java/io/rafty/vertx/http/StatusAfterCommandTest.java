@@ -54,9 +54,12 @@ class StatusAfterCommandTest {
     assertEquals(503, post(Future.failedFuture(NO_LEADER), nextStep).status());
   }
 
-  private HttpWorld.Answer post(Future<Void> command, Handler<RoutingContext> nextStep) {
+  private HttpWorld.Answer post(Future<Buffer> command, Handler<RoutingContext> nextStep) {
     Router router = Router.router(world.vertx);
-    router.post().handler(http -> RouteCommands.track(http, command).onComplete(end -> nextStep.handle(http)));
+    StubNode node = new StubNode();
+    node.onRequest = _ -> command;
+    router.post().handler(http ->
+      RouteCommands.of(http).send(node, Buffer.buffer("command")).onComplete(end -> nextStep.handle(http)));
     return world.post(world.serve(router), "/", "text/plain", Buffer.buffer("body"));
   }
 }

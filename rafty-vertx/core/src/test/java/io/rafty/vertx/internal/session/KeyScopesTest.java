@@ -31,7 +31,8 @@ class KeyScopesTest {
   }
 
   private Envelope ofUser(String command) {
-    return scopes.envelope(writer, SCOPED, UNSCOPED, index, TIMEOUT, Buffer.buffer(command));
+    return scopes.envelope(writer, new KeyScopes.Forms(SCOPED, SCOPED, UNSCOPED), index, TIMEOUT,
+      Buffer.buffer(command));
   }
 
   private void announce() {

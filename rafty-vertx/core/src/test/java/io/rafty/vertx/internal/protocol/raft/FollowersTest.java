@@ -8,6 +8,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.internal.protocol.CoreBench;
 import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.spi.EntryType;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -42,7 +43,7 @@ class FollowersTest {
   void learnersGetEveryEntryTogetherWithTheVoters() {
     leader.propose(Buffer.buffer("x"));
     assertEquals(List.of("b", "c", "l", "m"), receivers(sent()));
-    assertEquals(4, leader.core().note(leader.now(), Buffer.buffer("no command")));
+    assertEquals(4, leader.core().note(leader.now(), EntryType.NO_OP, Buffer.buffer("no command")));
     assertEquals(List.of("b", "c", "l", "m"), receivers(sent()));
   }
 
