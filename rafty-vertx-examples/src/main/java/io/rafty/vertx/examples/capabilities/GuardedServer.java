@@ -17,7 +17,8 @@ final class GuardedServer {
                              Set<String> admins) {
     // tag::authenticate[]
     return RaftVerticle.create(options, machine)
-      .authenticate(Authentication.login(staff, http -> admins.contains(http.user().subject())));
+      .authenticate(Authentication.login(staff,
+        http -> http.user().get("sub") instanceof String id && admins.contains(id)));
     // end::authenticate[]
   }
 }

@@ -219,14 +219,15 @@ class CapabilitiesTest {
     options.getSecurity().setSecretPath(secret.toString());
     AtomicReference<String> user = new AtomicReference<>("ann");
     deployed(GuardedServer.create(options, new GuestBook(), SimpleAuthenticationHandler.create()
-      .authenticate(http -> Future.succeededFuture(User.fromName(user.get()))), Set.of("admin")));
+      .authenticate(http -> Future.succeededFuture(User.create(JsonObject.of("username", "admin", "sub", user.get())))),
+      Set.of("id-1")));
     assertEquals(200, status(HttpMethod.POST, "/command"));
     assertEquals(200, status(HttpMethod.GET, "/status"));
     for (String path : List.of("/members", "/leader", "/skip", "/snapshot", "/command/../skip")) {
       assertEquals(403, status(HttpMethod.POST, path), path);
     }
     assertEquals(403, status(HttpMethod.GET, "/backup"));
-    user.set("admin");
+    user.set("id-1");
     assertEquals(501, status(HttpMethod.GET, "/backup"), "admitted, but a guest book has no snapshots");
   }
 }

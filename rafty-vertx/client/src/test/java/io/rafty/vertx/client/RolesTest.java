@@ -12,6 +12,8 @@ import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.http.Authentication;
+import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.http.MachineName;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.internal.transport.exchange.RouteExchange;
@@ -180,6 +182,23 @@ class RolesTest {
     client("reports", new RaftClientOptions()).request("order", new Add("ann")).await();
     expect(200, "reports", "POST /command", ADD, "Idempotency-Key: visit");
     assertEquals(4, BOOK.on(server.node()).read(new Count()).await());
+  }
+
+  @Test
+  void aFilterDividesTheKeysOfACallerAmongItsUsers() throws IOException {
+    RaftVerticle server = RaftVerticle.create(options(), BOOK.newMachine()).authenticate(Authentication.filter(http -> {
+      IdempotencyKey.scope(http, http.request().getHeader("X-User"));
+      http.next();
+    }));
+    vertx.deployVerticle(server).await();
+    port = server.actualClientPort();
+
+    for (String user : List.of("ann", "bob", "ann")) {
+      expect(200, "shop", "POST /command", ADD, "Idempotency-Key: visit", "X-User: " + user);
+    }
+    expect(200, "admin", "POST /command", ADD, "Idempotency-Key: visit", "X-User: ann");
+
+    assertEquals(3, BOOK.on(server.node()).read(new Count()).await());
   }
 
   @Test

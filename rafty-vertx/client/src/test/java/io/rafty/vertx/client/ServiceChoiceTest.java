@@ -30,18 +30,26 @@ import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.auth.User;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.HttpException;
+import io.vertx.ext.web.handler.SimpleAuthenticationHandler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Services with the same records share a node. Each must reach only its own state machine. */
 class ServiceChoiceTest {
@@ -210,18 +218,22 @@ class ServiceChoiceTest {
     assertTrue(streams.contains("/command twin"), streams::toString);
   }
 
-  @Test
-  void aServiceNameDoesNotBypassAHandlerThatGrantsRightsByStateMachine() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aServiceNameDoesNotBypassAHandlerThatGrantsRightsByStateMachine(boolean isLogin) {
+    Predicate<RoutingContext> denies = context -> "backends".equals(context.request().getHeader(MachineName.HEADER));
+    Handler<RoutingContext> login = SimpleAuthenticationHandler.create().authenticate(context -> denies.test(context)
+      ? Future.failedFuture(new HttpException(403)) : Future.succeededFuture(User.fromName("ann")));
+    Handler<RoutingContext> filter = Authentication.filter(context -> {
+      if (denies.test(context)) {
+        context.fail(403);
+      } else {
+        context.next();
+      }
+    });
     RaftVerticle server = RaftVerticle.create(options("a"), ROUTES.newMachine()).log(InMemoryLog.create())
       .machine("backends", BACKENDS.newMachine()).machine("twin", TWIN.newMachine())
-      .authenticate(Authentication.login(context -> {
-        if ("backends".equals(context.request().getHeader(MachineName.HEADER))) {
-          context.fail(403);
-        } else {
-          Authentication.admit(context);
-          context.next();
-        }
-      }));
+      .authenticate(isLogin ? login : filter);
     await(vertx.deployVerticle(server));
     RaftClient client = client(server);
 
@@ -256,6 +268,7 @@ class ServiceChoiceTest {
 
     assertEquals(1, await(BACKENDS.on(same.node()).request(new Add("found"))));
     assertEquals(2, await(BACKENDS.on(bare.node().machine("backends")).request(new Add("selected"))));
+    assertContains(assertThrows(IllegalArgumentException.class, () -> BACKENDS.on(bare.node())), "newMachine()");
     assertEquals(503, status(bare, "routes"));
 
     // these commands share one session, although they are for two state machines

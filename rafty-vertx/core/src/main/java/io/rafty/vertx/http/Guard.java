@@ -8,7 +8,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.AuthenticationHandler;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.function.Predicate;
 
@@ -26,8 +25,6 @@ final class Guard {
   private static final String OPERATORS = "io.rafty.vertx.operators";
   /** The key of the test for declared operators, in a request that is past a login. */
   private static final String LOGIN = "io.rafty.vertx.login";
-  /** Marks a request that has passed a handler which the application has written itself. */
-  private static final String CUSTOM_HANDLER = "io.rafty.vertx.customHandler";
   private static final String ADMITTED = "io.rafty.vertx.admitted";
 
   private Guard() {
@@ -39,13 +36,10 @@ final class Guard {
 
   static void mount(Router router, Security security, DeclaredHandler declared) {
     declared.check(security.options());
-    if (!(declared.handler() instanceof AuthenticationHandler)) {
-      router.route().handler(context -> context.put(CUSTOM_HANDLER, true).next());
-    }
     if (declared.isLogin()) {
       mountLogin(router, security, declared);
     } else {
-      router.route().handler(declared.handler());
+      router.route().handler(declared);
       Handler<RoutingContext> gate = gate(router, security);
       router.route().handler(context -> PausedBody.proceed(context, () -> gate.handle(context)));
     }
@@ -106,10 +100,6 @@ final class Guard {
 
   static void admit(RoutingContext context) {
     context.put(ADMITTED, true);
-  }
-
-  static boolean isPastCustomHandler(RoutingContext context) {
-    return context.get(CUSTOM_HANDLER) != null;
   }
 
   static boolean isPastLogin(RoutingContext context) {

@@ -172,7 +172,7 @@ public final class SecretGate implements Handler<RoutingContext> {
       if (role != null) {
         // only at the first gate, so that a later handler may narrow the scope
         if (context.get(ROLE) == null) {
-          IdempotencyKey.scope(context, role.name());
+          IdempotencyKey.scopeWithin(context, role.name());
         }
         context.put(ROLE, role);
       }

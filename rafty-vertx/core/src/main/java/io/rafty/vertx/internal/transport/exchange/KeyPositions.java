@@ -111,26 +111,25 @@ final class KeyPositions {
     return ExceptionSafeCalls.call(() -> {
       Optional<Unsettled> last = unsettled;
       if (last.isPresent() && !(afterFailure && command.isEqualTo(last.get().command))) {
-        if (!(last.get().failure instanceof CommandFailedException)) {
-          return Future.failedFuture(last.get().failure);
-        }
-        position++;
+        return Future.failedFuture(last.get().failure);
       }
       return command.send.apply(position).andThen(outcome -> ended(command, outcome));
     });
   }
 
   /**
-   * A command that is too new for the cluster is refused without a handler, and without an entry. Another command may
-   * follow it, but a repetition must keep its position, because the next retry of the request may succeed there.
+   * A command that is too new for the cluster is refused without an entry, and leaves its position to the next one. A
+   * retry of the request may succeed with that command, and must then not be applied beside the route's fallback.
    */
   private void ended(Command command, AsyncResult<Buffer> outcome) {
-    if (outcome.succeeded() || (outcome.cause() instanceof CommandFailedException refusal
-      && !refusal.code().equals(FixedLimits.UNKNOWN_COMMAND))) {
-      position++;
-      unsettled = Optional.empty();
-    } else {
-      unsettled = Optional.of(new Unsettled(command, outcome.cause()));
+    Throwable failure = outcome.cause();
+    if (failure != null && !(failure instanceof CommandFailedException)) {
+      unsettled = Optional.of(new Unsettled(command, failure));
+      return;
     }
+    if (!(failure instanceof CommandFailedException refusal && refusal.code().equals(FixedLimits.UNKNOWN_COMMAND))) {
+      position++;
+    }
+    unsettled = Optional.empty();
   }
 }

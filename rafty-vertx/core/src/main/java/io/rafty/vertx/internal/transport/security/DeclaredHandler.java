@@ -4,6 +4,9 @@ import io.rafty.vertx.SecurityOptions;
 import io.vertx.core.Handler;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.AuthenticationHandler;
+import io.vertx.ext.web.handler.BasicAuthHandler;
+import io.vertx.ext.web.handler.JWTAuthHandler;
+import io.vertx.ext.web.handler.OAuth2AuthHandler;
 import java.util.function.Predicate;
 
 /**
@@ -13,6 +16,8 @@ import java.util.function.Predicate;
  */
 public record DeclaredHandler(Purpose purpose, Handler<RoutingContext> handler, Predicate<RoutingContext> operators)
   implements Handler<RoutingContext> {
+
+  private static final String PAST_CUSTOM = DeclaredHandler.class.getName() + ".pastCustom";
 
   /** Whether a handler checks a credential. */
   public enum Purpose { LOGIN, FILTER, UNKNOWN }
@@ -51,8 +56,17 @@ public record DeclaredHandler(Purpose purpose, Handler<RoutingContext> handler, 
     }
   }
 
+  /** True if the request has passed a handler that may have granted it rights by any of its headers. */
+  public static boolean isPastCustom(RoutingContext context) {
+    return context.get(PAST_CUSTOM) != null;
+  }
+
   @Override
   public void handle(RoutingContext context) {
+    if (!(handler instanceof JWTAuthHandler || handler instanceof OAuth2AuthHandler
+      || handler instanceof BasicAuthHandler)) {
+      context.put(PAST_CUSTOM, true);
+    }
     handler.handle(context);
   }
 }

@@ -112,13 +112,13 @@ class RouteCommandsTest {
   }
 
   @Test
-  void aCommandThatIsTooNewKeepsItsPositionAndBlocksNoOther() {
+  void aCommandThatIsTooNewLeavesItsPositionToAFallback() {
     for (String command : List.of("new", "new")) {
       send(north, command);
       last.fail(new CommandFailedException(FixedLimits.UNKNOWN_COMMAND, "not yet"));
     }
     send(north, "old");
-    assertEquals(List.of("north 0 new", "north 0 new", "north 1 old"), sent);
+    assertEquals(List.of("north 0 new", "north 0 new", "north 0 old"), sent);
   }
 
   @Test
