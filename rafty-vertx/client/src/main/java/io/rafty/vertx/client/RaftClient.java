@@ -221,8 +221,8 @@ public final class RaftClient {
   /**
    * This client for the commands and queries of a service. The server that gets a request chooses the state machine by
    * the service's name, as {@link Service#on} does. If it finds none, or several, the request fails at once with {@link
-   * Reason#MALFORMED}, and the message names the candidates. A server with a custom handler in {@code authenticate} also
-   * demands that you select a named state machine, because that handler may grant rights by the name.
+   * Reason#MALFORMED}, and the message names the candidates. A server with a custom handler in {@code authenticate}
+   * also demands that you select a named state machine, because that handler may grant rights by the name.
    *
    * <p>For the {@linkplain #request(Buffer) order of commands}, only the name that was passed to {@link #machine}
    * counts. So select a state machine in the same way for all commands whose order matters.

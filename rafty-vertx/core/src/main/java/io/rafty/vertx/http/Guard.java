@@ -47,13 +47,10 @@ final class Guard {
 
   /** Has no effect until a route is added, so that a sub-router at the root does not close the rest of its parent. */
   static void mountForLaterRoutes(Router router, Security security) {
-    Handler<RoutingContext> gate = gate(router, security);
-    Route own = router.route();
-    own.handler(context -> {
-      if (own.equals(router.getRoutes().getLast())) {
-        context.next();
-      } else {
-        gate.handle(context);
+    Route own = router.route().disable().handler(gate(router, security));
+    router.modifiedHandler(_ -> {
+      if (!own.equals(router.getRoutes().getLast())) {
+        own.enable();
       }
     });
   }

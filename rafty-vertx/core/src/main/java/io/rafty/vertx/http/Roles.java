@@ -48,15 +48,17 @@ final class Roles {
       String name = line.readName();
       List<String> digests = line.readDigests();
       CallerRole role = line.readRole(name);
-      if (numbers.putIfAbsent(name, number) instanceof Integer first) {
+      Integer first = numbers.putIfAbsent(name, number);
+      if (first != null) {
         throw line.mistake("names the same caller as line " + first + ": put all its digests and rights on one line");
       }
       for (String digest : digests) {
+        CallerRole other = byDigest.putIfAbsent(digest, role);
         if (ofNothing.contains(digest)) {
           throw line.mistake("has the digest of an empty token: compute it again, with the token in the variable");
         } else if (ofSecrets.contains(digest)) {
           throw line.mistake("has the digest of a secret, which has rights of its own: give the caller a new token");
-        } else if (byDigest.putIfAbsent(digest, role) instanceof CallerRole other && !other.equals(role)) {
+        } else if (other != null && !other.equals(role)) {
           throw line.mistake("has a digest of line " + numbers.get(other.name()) + ": give each caller its own token");
         }
       }

@@ -139,7 +139,8 @@ class HttpClusterTest {
       await(log.close());
       assertEquals(List.of("first", "second", "third"), entries.stream()
         .filter(entry -> entry.type() == EntryType.COMMAND)
-          .map(entry -> Envelope.read(entry.data()).orElseThrow().command().toString())
+        .map(entry -> Envelope.read(entry.data()).orElseThrow()).filter(envelope -> envelope.machine().isEmpty())
+        .map(envelope -> envelope.command().toString())
         .filter(command -> !command.isEmpty()).toList());
     }
   }

@@ -89,7 +89,8 @@ public final class MachineDirectory {
     }
     if (witness && wanted.isService && name.isEmpty() && byName.size() > 1) {
       throw new IllegalArgumentException("this witness does not know which of its state machines runs " + wanted
-        + ": give it the service's newMachine() in place of the placeholder, under the name that the other servers use");
+        + ": give it the service's newMachine() in place of the placeholder, under the name that the other"
+        + " servers use");
     }
     if (witness || !byName.containsKey(name) || (!wanted.isService && custom.contains(name))) {
       return Optional.empty();
