@@ -40,14 +40,18 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import io.vertx.ext.web.handler.SimpleAuthenticationHandler;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -220,7 +224,13 @@ class ServiceChoiceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aServiceNameDoesNotBypassAHandlerThatGrantsRightsByStateMachine(boolean isLogin) {
+  void aServiceNameDoesNotBypassAHandlerThatGrantsRightsByStateMachine(boolean isLogin, @TempDir Path folder)
+    throws IOException {
+    RaftOptions options = options("a");
+    if (isLogin) {
+      options.getSecurity().setSecretPath(Files.writeString(folder.resolve("secret"), UUID.randomUUID().toString())
+        .toString());
+    }
     Predicate<RoutingContext> denies = context -> "backends".equals(context.request().getHeader(MachineName.HEADER));
     Handler<RoutingContext> login = SimpleAuthenticationHandler.create().authenticate(context -> denies.test(context)
       ? Future.failedFuture(new HttpException(403)) : Future.succeededFuture(User.fromName("ann")));
@@ -231,7 +241,7 @@ class ServiceChoiceTest {
         context.next();
       }
     });
-    RaftVerticle server = RaftVerticle.create(options("a"), ROUTES.newMachine()).log(InMemoryLog.create())
+    RaftVerticle server = RaftVerticle.create(options, ROUTES.newMachine()).log(InMemoryLog.create())
       .machine("backends", BACKENDS.newMachine()).machine("twin", TWIN.newMachine())
       .authenticate(isLogin ? login : filter);
     await(vertx.deployVerticle(server));

@@ -51,7 +51,8 @@ final class KeyPositions {
   private final Queue<Waiting> queue = new ConcurrentLinkedQueue<>();
   /** The command that is being sent, and those in the queue. */
   private final AtomicInteger open = new AtomicInteger();
-  private volatile int position;
+  /** Passes from one command to the next through {@link #open}. */
+  private int position;
   private volatile Optional<Unsettled> unsettled = Optional.empty();
 
   KeyPositions(RaftNode node) {

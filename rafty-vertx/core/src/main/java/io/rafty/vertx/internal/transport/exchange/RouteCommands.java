@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -69,7 +70,7 @@ public final class RouteCommands {
 
   private KeyPositions positions(RaftNode node) {
     while (true) {
-      List<KeyPositions> known = groups.get();
+      List<KeyPositions> known = Objects.requireNonNull(groups.get());
       for (KeyPositions group : known) {
         if (group.isFor(node)) {
           return group;
