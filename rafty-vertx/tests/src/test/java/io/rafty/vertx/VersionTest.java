@@ -23,8 +23,8 @@ class VersionTest {
   private static final Pattern SNAPSHOT = Pattern.compile("\\d+\\.\\d+\\.\\d+-SNAPSHOT");
   private static final Pattern BUILD_DATE = Pattern.compile("outputTimestamp>([\\d-]+)T");
   private static final String WITH_DATE = "pom.xml|.*/(NumberFloorOptions|Program).java";
-  /** These files may name the version of another release. */
-  private static final Pattern HISTORY = Pattern.compile("CHANGELOG.md|.*/(upgrades|contributing).adoc");
+  /** These files may name the version of another release, or of another product. */
+  private static final Pattern HISTORY = Pattern.compile("CHANGELOG.md|.*/(upgrades|contributing|performance).adoc");
 
   private final List<SourceFile> files = new ArrayList<>();
 

@@ -215,6 +215,8 @@ final class Layers {
     new Row(".service.internal.json.Reused(Parser|Generator) .service.CrossServiceReads .internal.node.RunningHandler "
       + ".internal.node.loop.StateMachineRequests",
       "io.netty.util.concurrent.FastThreadLocal"),
+    // a command that has waited for its turn completes on the context of its caller
+    new Row("..KeyPositions", "io.vertx.core.internal.(ContextInternal|PromiseInternal)"),
     // this class switches from the context of a request to the context of its port
     new Row("..ServerExchange", "io.vertx.core.internal.ContextInternal"),
     // this class must decode a path parameter exactly as the router does, also if it has invalid bytes

@@ -70,9 +70,7 @@ final class RouteStates {
       .impossible("the client routes for commands and queries are mounted for POST only", List.of(CLIENT_ROUTE),
         List.of("GET", "HEAD", "PUT", "PATCH", "DELETE"))
       .impossible("the key-value routes are not mounted for this method", List.of(KV_ROUTE), List.of("POST", "PATCH"))
-      .exclusive("a node fails all its open requests when it stops", STOPPED, OVERLOADED)
-      .impossible("only the routes of a service track their commands", List.of(AFTER_COMMAND),
-        List.of(KV_ROUTE, CLIENT_ROUTE));
+      .exclusive("a node fails all its open requests when it stops", STOPPED, OVERLOADED);
   }
 
   private static boolean isLarge(MemoryLimit limit, long bytes) {

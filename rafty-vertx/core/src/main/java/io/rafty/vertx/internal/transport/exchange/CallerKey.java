@@ -1,6 +1,5 @@
 package io.rafty.vertx.internal.transport.exchange;
 
-import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.internal.options.FixedLimits;
 import io.rafty.vertx.message.ScopedCommand;
@@ -22,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record CallerKey(String key, String subjectKey, String unscopedKey, OptionalLong since) {
 
+  public static final String HEADER = "Idempotency-Key";
+  public static final String SINCE_HEADER = "Idempotency-Since";
+
   private static final String INDEX = "[0-9]{1,18}";
 
   /**
@@ -40,10 +42,10 @@ public record CallerKey(String key, String subjectKey, String unscopedKey, Optio
     return new CallerKey(scoped, subject.equals(scope) ? scoped : scoped(subject, key), key, since);
   }
 
-  /** Reads the value of the header {@value IdempotencyKey#SINCE_HEADER}. */
+  /** Reads the value of the header {@value #SINCE_HEADER}. */
   public static OptionalLong index(@Nullable String since) {
     if (since != null && !since.matches(INDEX)) {
-      throw new MalformedMessageException(IdempotencyKey.SINCE_HEADER + " must be an index of up to 18 digits, not '"
+      throw new MalformedMessageException(SINCE_HEADER + " must be an index of up to 18 digits, not '"
         + since + "'");
     }
     return since == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(since));
@@ -53,7 +55,7 @@ public record CallerKey(String key, String subjectKey, String unscopedKey, Optio
     try {
       return FixedLimits.requireCallerKey(key);
     } catch (IllegalArgumentException e) {
-      throw new MalformedMessageException(IdempotencyKey.HEADER + ": " + e.getMessage());
+      throw new MalformedMessageException(HEADER + ": " + e.getMessage());
     }
   }
 
