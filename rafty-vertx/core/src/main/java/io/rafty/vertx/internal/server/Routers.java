@@ -2,6 +2,7 @@ package io.rafty.vertx.internal.server;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.BrowserGate;
 import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.SecretGate;
@@ -76,7 +77,7 @@ public record Routers(Router peers, Router clients) {
       response.reset(status);
     } else {
       response.setStatusCode(status);
-      response.end(response.getStatusMessage());
+      Bodies.answerText(context, response.getStatusMessage());
     }
   }
 
