@@ -71,7 +71,7 @@ final class KeyMutations {
       POSITIONS.catches("All commands of a request have the same key", "transport/exchange/RouteCommands",
         "key.at(position)", "key"),
       POSITIONS.catches("A command follows one whose outcome is unknown", "transport/exchange/KeyPositions",
-        "!(last.get().failure instanceof CommandFailedException)", "false"));
+        "return Future.failedFuture(last.get().failure);", "position++;"));
   }
 
   private static Mutation underFaults(String name, String file, String text, String instead, String... caught) {

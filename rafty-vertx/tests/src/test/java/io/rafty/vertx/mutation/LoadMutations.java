@@ -25,8 +25,8 @@ final class LoadMutations {
         "replica.waitedSince(Math.max(idleFrom, expectedFrom))", "replica.now() - Math.max(idleFrom, expectedFrom)"),
       blames("A follower does not check whether it is late", "protocol/RaftCore",
         "electionTimer.nextLatenessCheck(previous)", "Long.MAX_VALUE"),
-      Mutation.edit("A late vote is dropped", LOAD, "node/peers/Peers", "      requestVote(vote);",
-        "      call(() -> peerCache.at(vote.address(), env.now()).requestVote(vote.message()),"
+      Mutation.edit("A late vote is dropped", LOAD, "node/peers/Peers", "-> requestVote(vote);",
+        "-> call(() -> peerCache.at(vote.address(), env.now()).requestVote(vote.message()),"
           + " response -> core.answered(env.now(), vote, response), () -> { });", "liveness").by(SlowVotes::run),
       Mutation.edit("Each failed election is as short as the first", LOAD, "protocol/raft/ElectionTimer",
         "Math.max(0, elections - 1)", "0", "liveness").by(SlowVotes::run),

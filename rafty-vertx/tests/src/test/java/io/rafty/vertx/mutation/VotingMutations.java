@@ -42,7 +42,7 @@ final class VotingMutations {
       edit("The vote is kept in a new term", "Rafty 19", "protocol/raft/Replica",
         "self(), clusterId(), term, ServerId.NONE)", "self(), clusterId(), term, votedFor())", "liveness"),
       edit("A new leader appends no entry of its term", "Rafty 23, section 8", "protocol/raft/Leadership",
-        "    appendNoOp();\n", "", "liveness"),
+        "this::appendNoOp", "() -> { }", "liveness"),
       edit("A candidate leads before its own term is durable", "Review", "protocol/raft/Election",
         "granted.contains(replica.self()) && ", "", "persistence").by(FUZZER));
   }
