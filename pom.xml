@@ -447,6 +447,24 @@
                 </configuration>
               </execution>
               <execution>
+                <!-- These programs limit the time of their shutdown hook, which no simulator runs. -->
+                <id>timers</id>
+                <goals>
+                  <goal>check</goal>
+                  <goal>testCheck</goal>
+                </goals>
+                <configuration>
+                  <signaturesFiles>${lint.folder}/forbidden/timers.txt</signaturesFiles>
+                  <excludes>
+                    <exclude>**/jmh_generated/**</exclude>
+                    <exclude>**/examples/MinimalApplication.class</exclude>
+                    <exclude>**/examples/cluster/ClusteredApplication.class</exclude>
+                    <exclude>**/examples/conduit/Conduit.class</exclude>
+                    <exclude>**/examples/rocks/StoreServer.class</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
                 <!-- ArchitectureTest has this rule for the library. -->
                 <id>reflection</id>
                 <goals>

@@ -314,17 +314,19 @@ class StoredSchemaTest {
     assertEquals(List.of(), conditions("a"));
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 3})
   @Tag("full")
-  void aChangedTypeOnAllServersAsksForTheOldCode() {
+  void aChangedTypeOnAllServersAsksForTheOldCode(int serversWithSnapshot) {
     start();
-    snapshot("a");
+    IDS.stream().limit(serversWithSnapshot).forEach(this::snapshot);
     deploy(Shops.CHANGED_TYPE, "a", "b", "c");
     assertEquals(ClusterStatus.Health.STOPPED, status().health());
     assertContains(status().next(), "does not fit the stored data");
     Future<?> skip = node(leader()).skip(cluster.await(node(leader()).vitals()).failedAt());
     cluster.runUntil("a response", 30_000, skip::isComplete);
-    assertContains(String.valueOf(skip.cause()), "must not be skipped");
+    boolean isInOtherSnapshot = serversWithSnapshot == 1 && !leader().equals("a");
+    assertContains(String.valueOf(skip.cause()), isInOtherSnapshot ? "'a' has applied" : "must not be skipped");
 
     roll(Shops.FIRST);
     add("milk");
