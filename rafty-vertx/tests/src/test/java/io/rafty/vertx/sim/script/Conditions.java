@@ -2,8 +2,8 @@ package io.rafty.vertx.sim.script;
 
 import io.rafty.vertx.Role;
 import io.rafty.vertx.internal.session.Envelope;
+import io.rafty.vertx.internal.session.FormatSwitch;
 import io.rafty.vertx.sim.SimServer;
-import io.rafty.vertx.spi.EntryType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -97,7 +97,7 @@ final class Conditions {
   }
 
   private static List<String> durableCommands(SimServer server) {
-    return server.durableEntries().stream().filter(entry -> entry.type() == EntryType.COMMAND)
+    return server.durableEntries().stream().filter(FormatSwitch::isOtherCommand)
       .map(entry -> Envelope.read(entry.data()).orElseThrow().command().toString()).toList();
   }
 

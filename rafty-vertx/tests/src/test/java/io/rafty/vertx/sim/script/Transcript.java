@@ -5,6 +5,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.internal.session.Envelope;
+import io.rafty.vertx.internal.session.FormatSwitch;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -160,7 +161,8 @@ final class Transcript implements Observer {
 
   private static String entry(LogEntry entry) {
     String what = switch (entry.type()) {
-      case COMMAND -> Envelope.read(entry.data()).orElseThrow().command().toString();
+      case COMMAND -> FormatSwitch.noteIn(entry).isPresent() ? "the format switch"
+        : Envelope.read(entry.data()).orElseThrow().command().toString();
       case CONFIGURATION -> members(Configuration.fromBuffer(entry.data()));
       default -> "nothing";
     };
