@@ -457,6 +457,7 @@
                   <signaturesFiles>${lint.folder}/forbidden/timers.txt</signaturesFiles>
                   <excludes>
                     <exclude>**/jmh_generated/**</exclude>
+                    <exclude>example/Inventory.class</exclude>
                     <exclude>**/examples/MinimalApplication.class</exclude>
                     <exclude>**/examples/cluster/ClusteredApplication.class</exclude>
                     <exclude>**/examples/conduit/Conduit.class</exclude>
