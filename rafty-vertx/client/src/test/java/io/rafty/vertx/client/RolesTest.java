@@ -129,7 +129,9 @@ class RolesTest {
     assertEquals(1, BOOK.on(server.node()).read(new Count()).await());
   }
 
+  /** On a busy machine, an attempt may get no response. The client then reports an unknown outcome, not the denial. */
   @Test
+  @Tag("trials")
   void aBusyClientHasTheRightsOfItsRole() throws IOException {
     start(options());
     ServiceClient writer = client("shop", new RaftClientOptions());
